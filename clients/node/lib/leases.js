@@ -27,6 +27,9 @@ const running = new Map();
  */
 const isLeaseMissing = (error) => error instanceof Refused && error.message.includes("lease not found");
 
+/** @param {unknown} error */
+const isLeaseIdTaken = (error) => error instanceof Refused && error.message.includes("lease already exists");
+
 // Random numbers are drawn together, since each draw has a fixed cost.
 const randomNumbers = new BigUint64Array(256);
 let unusedNumbers = 0;
@@ -127,7 +130,7 @@ class Lease {
     const request = { ID: `${this.id}`, TTL: this.ttl };
     const answer = await cluster.request("/v3/lease/grant", request, seconds, label).catch((error) => {
       // An earlier attempt has granted it.
-      if (!String(error).includes("lease already exists")) throw error;
+      if (!isLeaseIdTaken(error)) throw error;
     });
     this.granted(Number(answer?.TTL ?? 0));
   }
@@ -301,4 +304,4 @@ class Leases {
   }
 }
 
-module.exports = { CLOSED, RELEASED, running, isLeaseMissing, randomId, Lease, Leases };
+module.exports = { CLOSED, RELEASED, running, isLeaseIdTaken, isLeaseMissing, randomId, Lease, Leases };

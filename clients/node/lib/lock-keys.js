@@ -29,6 +29,9 @@ const GENERATED_ID = /^[0-9a-f]{13,16}$/;
 // The beginning of the value that a client with a name gives its keys.
 const TIME = /^\d{4}-\d\d-\d\dT[0-9:.]{5,18}Z /;
 
+// The upper half of the ID of each lease that a put with a TTL grants.
+const TTL_MARK = 0x54544c4bn;
+
 /**
  * Returns null if the key is not a lock's.
  * @param {import("./http.js").Entry} entry with its value
@@ -45,6 +48,7 @@ function lockKeyOf(entry) {
   // Clients write an ID in hexadecimal, with a sign, or in decimal, and etcdctl pads it.
   if ([hex, hex.padStart(16, "0"), lease.toString(16), `${lease}`].includes(id))
     return keyIn(parent, isNumbered, false);
+  if (lease >> 32n === TTL_MARK) return null;
   if (!isNumbered && !entry.value && NANOSECONDS.test(id)) {
     const shared = keyIn(parent, true, false);
     return shared.kind === "PERMIT" ? null : shared;
@@ -77,4 +81,4 @@ function kindIn({ name, kind }, lock) {
   return bytes.equals(bytesOf(name + (FOLDERS.get(kind) ?? ""))) ? "PERMIT" : null;
 }
 
-module.exports = { kindIn, lockKeyOf };
+module.exports = { kindIn, lockKeyOf, TTL_MARK };

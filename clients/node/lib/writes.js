@@ -6,8 +6,8 @@ const { encode } = require("./bytes.js");
 const { ttlSeconds } = require("./durations.js");
 const { OutcomeUnknown, Refused, Unavailable } = require("./errors.js");
 const { refuseKeptKey } = require("./kept-keys.js");
-const { newKeyLease, revokeFormerLease, revokeUnused } = require("./key-ttl.js");
-const { isLeaseMissing } = require("./leases.js");
+const { newKeyLeaseId, revokeIfUnused } = require("./key-ttl.js");
+const { isLeaseIdTaken, isLeaseMissing } = require("./leases.js");
 const { clock, keepProcess, timeout, within } = require("./time.js");
 
 /** Sends one put or delete. It sends no copy while the outcome is open, since a copy could undo a later write. */
@@ -72,17 +72,16 @@ class Write {
    */
   async #putWithTtl(put, ttl) {
     for (;;) {
-      const lease = newKeyLease(put.key, ttl);
-      await lease.grant(this.#cluster, this.#deadline - clock());
+      const lease = newKeyLeaseId();
       try {
-        const hasWritten = await this.#put({ ...put, lease: `${lease.id}` });
-        if (!hasWritten) await revokeUnused(this.#cluster, lease.id);
+        await this.#cluster.request("/v3/lease/grant", { ID: lease, TTL: ttl }, this.#deadline - clock());
+        const hasWritten = await this.#put({ ...put, lease });
+        if (!hasWritten) await revokeIfUnused(this.#cluster, lease);
         return hasWritten;
       } catch (error) {
-        // The lease has expired before the put arrived, so nothing was written.
-        if (isLeaseMissing(error)) continue;
-        if (error instanceof Refused) await revokeUnused(this.#cluster, lease.id);
-        throw error;
+        if (error instanceof Refused) await revokeIfUnused(this.#cluster, lease);
+        // The ID is taken, perhaps by an earlier attempt, or the lease has expired before the put arrived.
+        if (!isLeaseIdTaken(error) && !isLeaseMissing(error)) throw error;
       }
     }
   }
@@ -92,7 +91,7 @@ class Write {
     if (this.#revision !== undefined) return this.#ifUnchanged({ request_put: { ...put, prev_kv: true } });
     // A user who may only write cannot ask for the previous entry.
     const { prev_kv } = await this.#sendOnce("/v3/kv/put", put.lease ? { ...put, prev_kv: true } : put);
-    await revokeFormerLease(this.#cluster, prev_kv);
+    await revokeIfUnused(this.#cluster, prev_kv?.lease);
     return true;
   }
 
@@ -104,7 +103,7 @@ class Write {
       : { key, target: "CREATE", create_revision: "0" };
     const answer = await this.#sendOnce("/v3/kv/txn", { compare: [condition], success: [operation] });
     const { response_put, response_delete_range } = answer.responses?.[0] ?? {};
-    await revokeFormerLease(this.#cluster, response_put?.prev_kv ?? response_delete_range?.prev_kvs?.[0]);
+    await revokeIfUnused(this.#cluster, (response_put?.prev_kv ?? response_delete_range?.prev_kvs?.[0])?.lease);
     return answer.succeeded ?? false;
   }
 

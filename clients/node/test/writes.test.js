@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { Pool } from "../lib/http.js";
 import { OutcomeUnknown, Refused } from "../lib/index.js";
-import { newKeyLease } from "../lib/key-ttl.js";
 import { running } from "../lib/leases.js";
 import { Settings } from "../lib/settings.js";
 import { skipSeconds, ttl, until, withSandbox } from "./support.js";
@@ -37,8 +36,6 @@ withSandbox("a key with a TTL outlasts its client, and then expires", async ({ c
   assert.equal(await client.get("long"), "1");
   for (const bad of [0, -1, null, 30_000]) await assert.rejects(client.put("a", "", { ttl: bad }), RangeError);
   await assert.rejects(client.put("a", "", { lease: 1 }), /unknown option lease/);
-  // The CRC-32 of these digits is 0xcbf43926.
-  assert.equal(newKeyLease(btoa("123456789"), 1).id >> 32n, 0x4bf43926n);
 });
 
 withSandbox("writes with a TTL leave no unused lease, and revoke no other", async ({ client, namespace }, t) => {
@@ -67,6 +64,15 @@ withSandbox("a put whose lease has expired on the way takes another", async ({ c
   });
   await client.put("a", "1", { ttl });
   assert.equal((await storedOf(`${namespace}a`)).lease, granted[1]);
+});
+
+withSandbox("a put whose lease ID is taken takes another, and leaves no unused lease", async (sandbox, t) => {
+  const granted = intercept(t, async (path, body, send) => {
+    if (path.endsWith("/grant") && granted.length === 1) await callMember(path, body);
+    return send();
+  });
+  await sandbox.client.put("a", "1", { ttl });
+  assert.deepEqual([(await storedOf(`${sandbox.namespace}a`)).lease, await liveOf(granted)], [granted[1], [granted[1]]]);
 });
 
 withSandbox("a conditional write happens only if the key is as it was read", async ({ client, namespace }) => {

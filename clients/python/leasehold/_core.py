@@ -133,7 +133,7 @@ class Core:
         return self.submit(lambda: self.cluster.call_in_turn(path, body))
 
     def _write(self, key: str, run: Callable[[Write], Coroutine[object, None, bool]]) -> Result[bool]:
-        write = Write(self.cluster, self.locks.leases, key)
+        write = Write(self.cluster, key)
         return self.submit(lambda: run(write), write.outcome_at_close)
 
     def put(self, key: str, value: str, ttl: Duration | None, revision: int | None = None) -> Result[bool]:

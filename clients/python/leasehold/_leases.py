@@ -24,6 +24,7 @@ RELEASED = "it was released"
 CLOSED = "the client is closed"
 MAX_HOLD_ENDED = "its max_hold has passed"
 
+LEASE_EXISTS = "lease already exists"
 LEASE_NOT_FOUND = "lease not found"
 
 _BATCH_MAX = 4096
@@ -173,7 +174,7 @@ class Leases:
             return int((await self._cluster.call("/v3/lease/grant", {"ID": str(lease_id), "TTL": ttl}, label))["TTL"])
         except Refused as e:
             # An earlier attempt has granted it.
-            if "lease already exists" not in str(e):
+            if LEASE_EXISTS not in str(e):
                 raise
             return ttl
 

@@ -26,6 +26,9 @@ _GENERATED_ID = re.compile(r"[0-9a-f]{13,16}")
 # The beginning of the value that a client with a name gives its keys.
 _TIME = re.compile(rb"\d{4}-\d\d-\d\dT[0-9:.]{5,18}Z ")
 
+# The upper half of the ID of each lease that a put with a TTL grants.
+TTL_MARK = 0x54544C4B
+
 
 class LockKey(NamedTuple):
     """Describes a key that holds or awaits a lock. A key in doubt may be the user's own, but competes all the same."""
@@ -52,6 +55,8 @@ def lock_key_of(entry: Json) -> LockKey | None:
     # Clients write an ID in hexadecimal, with a sign, or in decimal, and etcdctl pads it.
     if key_id in (f"{unsigned:x}", f"{unsigned:016x}", f"{lease:x}", str(lease)):
         return _in(parent, is_numbered, False)
+    if lease >> 32 == TTL_MARK:
+        return None
     value = base64.b64decode(entry.get("value", ""))
     if not is_numbered and not value and _NANOSECONDS.fullmatch(key_id):
         shared = _in(parent, True, False)

@@ -2,7 +2,6 @@
 
 import asyncio
 import secrets
-import zlib
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
@@ -10,7 +9,8 @@ from ._attempts import SILENCE_SECONDS
 from ._cluster import Cluster, encode, to_bytes
 from ._errors import Error, OutcomeUnknown, Refused, Unavailable
 from ._http import Json, Member
-from ._leases import LEASE_NOT_FOUND, Leases
+from ._leases import LEASE_EXISTS, LEASE_NOT_FOUND
+from ._lock_keys import TTL_MARK
 from ._reads import Entry
 from ._settings import Duration, ttl_seconds
 from ._tasks import within
@@ -33,15 +33,11 @@ def check_read(entry: Entry) -> Entry:
 class Write:
     """Sends one put or delete. It sends no copy while the outcome is open, since a copy could undo a later write."""
 
-    def __init__(self, cluster: Cluster, leases: Leases, key: str) -> None:
+    def __init__(self, cluster: Cluster, key: str) -> None:
         check_entry(key)
         self._cluster = cluster
-        self._leases = leases
         self._key = key
-        name = cluster.key(key)
-        self._target = {"key": encode(name)}
-        # The upper half of the ID of each lease that a put with a TTL grants for this key.
-        self._lease_mark = zlib.crc32(name) & 0x3FFFFFFF | 0x40000000
+        self._target = {"key": encode(cluster.key(key))}
         self._may_take_effect = False
         # Whether the key was changed; None until that is known.
         self._outcome: bool | None = None
@@ -112,20 +108,20 @@ class Write:
 
     async def _put_on_new_lease(self, turn: Turn, put: Json, revision: int | None, ttl: int) -> bool:
         while True:
-            lease_id = self._lease_mark << 32 | secrets.randbits(32)
-            await self._leases.grant_unrenewed(lease_id, ttl)
-            self._unused_lease = lease_id
+            self._unused_lease = TTL_MARK << 32 | secrets.randbits(32)
             try:
-                return await self._put(turn, {**put, "lease": str(lease_id), "prev_kv": True}, revision)
+                await self._cluster.call("/v3/lease/grant", {"ID": str(self._unused_lease), "TTL": ttl})
+                return await self._put(turn, {**put, "lease": str(self._unused_lease), "prev_kv": True}, revision)
             except Refused as e:
-                if LEASE_NOT_FOUND not in str(e):
+                # The ID is taken, perhaps by an earlier attempt, or the lease has expired before the put arrived.
+                if LEASE_EXISTS not in str(e) and LEASE_NOT_FOUND not in str(e):
                     raise
-            # The lease has expired before the put arrived, so nothing was written.
             self._may_take_effect = False
+            await self._revoke_unused_lease()
 
     def _note_replaced(self, previous: Json) -> None:
         lease_id = int(previous.get("lease", 0))
-        self._unused_lease = lease_id if lease_id >> 32 == self._lease_mark else 0
+        self._unused_lease = lease_id if lease_id >> 32 == TTL_MARK else 0
 
     async def _revoke_unused_lease(self) -> None:
         """Keep a key that is written often from using up the cluster's leases. After a failure, the lease expires."""

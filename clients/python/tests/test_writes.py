@@ -1,15 +1,13 @@
 """Tests puts with a TTL, conditional writes, and the requests that a put takes."""
 
 import asyncio
-import zlib
 from unittest import mock
 
 import pytest
 
 import leasehold.aio
-from leasehold import _http
-from leasehold._cluster import encode
-from leasehold._leases import Leases
+from leasehold import _http, _writes
+from leasehold._cluster import Cluster, encode
 
 
 def call(client, path, body):
@@ -21,10 +19,9 @@ def lease_of(client, key):
     return int(stored.get("lease", 0))
 
 
-def leases_for(client, key):
-    mark = zlib.crc32(client._cores.get().cluster.key(key)) & 0x3FFFFFFF | 0x40000000
-    leases = (int(it["ID"]) for it in call(client, "/v3/lease/leases", {}).get("leases", []))
-    return [lease for lease in leases if lease >> 32 == mark]
+def live_leases(client, requests):
+    granted = [body["ID"] for name, body in requests if name == "grant"]
+    return [int(lease) for lease in granted if call(client, "/v3/lease/timetolive", {"ID": lease})["TTL"] != "-1"]
 
 
 @pytest.mark.parametrize(("just_seconds", "expected"), [(600, ["put"]), (0, ["range", "put"])])
@@ -35,23 +32,23 @@ def test_a_put_reads_first_unless_its_member_has_just_answered(client, requests,
     assert [call for call, _ in requests[1:]] == expected
 
 
-def test_a_key_with_a_ttl_outlives_its_client_and_has_one_lease(client):
+def test_a_key_with_a_ttl_outlives_its_client_and_has_one_lease(client, requests):
     with leasehold.connect() as own:
         for value in "123":
             own.put("key", value, ttl=599.5)
         assert not own.put_if_missing("key", "4", ttl=600)
-    assert (client.get("key"), leases_for(client, "key")) == ("3", [lease := lease_of(client, "key")])
+    assert (client.get("key"), live_leases(client, requests)) == ("3", [lease := lease_of(client, "key")])
     assert call(client, "/v3/lease/timetolive", {"ID": str(lease)})["grantedTTL"] == "600"
     assert client.put_if_unchanged(client.get_entry("key"), "5")
-    assert (lease_of(client, "key"), leases_for(client, "key")) == (0, [])
+    assert (lease_of(client, "key"), live_leases(client, requests)) == (0, [])
 
 
-def test_a_refused_put_and_a_conditional_delete_leave_no_lease(client):
+def test_a_refused_put_and_a_conditional_delete_leave_no_lease(client, requests):
     with pytest.raises(leasehold.Refused):
         client.put("key", "x" * 1_600_000, ttl=600)
     assert client.put_if_missing("key", "value", ttl=600)
     assert client.delete_if_unchanged(client.get_entry("key"))
-    assert leases_for(client, "key") == []
+    assert live_leases(client, requests) == []
 
 
 def test_a_replaced_lease_stays_if_it_has_another_key_or_another_origin(client):
@@ -67,16 +64,25 @@ def test_a_replaced_lease_stays_if_it_has_another_key_or_another_origin(client):
 
 
 def test_a_put_whose_lease_has_expired_takes_a_new_one(client, requests):
-    grant, expired = Leases.grant_unrenewed, []
+    send, expired = Cluster.call, []
 
-    async def grant_briefly(leases, lease_id, ttl):
-        await grant(leases, lease_id, ttl)
-        if not expired:
-            expired.append(await leases.revoke(lease_id))
+    async def grant_briefly(cluster, path, body):
+        answer = await send(cluster, path, body)
+        if path.endswith("/grant") and not expired:
+            expired.append(await send(cluster, "/v3/lease/revoke", {"ID": body["ID"]}))
+        return answer
 
-    with mock.patch.object(Leases, "grant_unrenewed", grant_briefly):
+    with mock.patch.object(Cluster, "call", grant_briefly):
         client.put("key", "value", ttl=600)
     assert ([call for call, _ in requests].count("put"), client.get("key")) == (2, "value")
+
+
+def test_a_put_never_shares_the_lease_of_another_key(client):
+    client.put("first", "value", ttl=600)
+    taken = lease_of(client, "first") % 2**32
+    with mock.patch.object(_writes.secrets, "randbits", side_effect=[taken, taken ^ 1]):
+        client.put("second", "value", ttl=60)
+    assert (lease_of(client, "second"), client.get("first")) == (lease_of(client, "first") ^ 1, "value")
 
 
 def test_conditional_writes_notice_each_change(client):

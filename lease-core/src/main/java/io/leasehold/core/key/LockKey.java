@@ -42,6 +42,9 @@ public record LockKey(ByteArray name, Kind kind, boolean isInDoubt) {
   /** The beginning of the value that a client with a name gives its keys. */
   private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]{5,18}Z ");
 
+  /** The upper half of the ID of each lease that a client grants for a key with a TTL. */
+  private static final long TTL_MARK = 0x5454_4c4bL;
+
   /** Returns null if the key is not a lock's. It must have its value. */
   public static @Nullable LockKey of(VersionedKeyValue one) {
     return of(one.key(), one.leaseId(), one.value(), one.version() > 1);
@@ -69,6 +72,9 @@ public record LockKey(ByteArray name, Kind kind, boolean isInDoubt) {
     boolean isNumbered = entry.group(2) != null;
     if (names(id, leaseId)) {
       return in(key, parent, isNumbered, false);
+    }
+    if (leaseId >>> Integer.SIZE == TTL_MARK) {
+      return null;
     }
     if (!isNumbered && value.isEmpty() && NANOSECONDS.matcher(id).matches()) {
       LockKey shared = in(key, parent, true, false);
