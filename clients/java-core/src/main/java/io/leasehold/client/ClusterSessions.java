@@ -63,7 +63,7 @@ final class ClusterSessions {
         cluster
             .leasing()
             .leases()
-            .grantedToKeep(main.ttl())
+            .grantedForLock(main.ttl())
             .whenComplete(
                 (granted, failure) -> {
                   if (failure == null) {

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyCache implements AutoCloseable {
   private final KeyCacheListener listener;
-  private final WatchedPrefix view;
+  private final WatchedPrefix<KeyEntry> view;
   private @Nullable List<KeyEntry> told;
 
   private KeyCache(ObservableKeys cluster, Bytes prefix, KeyCacheListener listener) {
     this.listener = listener;
-    this.view = new WatchedPrefix(cluster, prefix, this::changed, cluster.callbacks());
+    this.view =
+        new WatchedPrefix<>(cluster, prefix, entry -> entry, this::changed, cluster.callbacks());
   }
 
   static KeyCache start(ObservableKeys cluster, Bytes prefix, KeyCacheListener listener) {
@@ -37,9 +38,11 @@ public final class KeyCache implements AutoCloseable {
     }
   }
 
-  /** Returns the last known keys, in order. */
+  /**
+   * Returns the last known keys in order, as a read-only list that later changes leave as it is.
+   */
   public List<KeyEntry> entries() {
-    return List.copyOf(view.list());
+    return view.list();
   }
 
   /** Returns the last known state of a key. */

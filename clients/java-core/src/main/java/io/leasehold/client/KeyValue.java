@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -80,6 +81,25 @@ public interface KeyValue {
   /** Writes text to a key without a lease; returns the revision. */
   default long put(String key, String value) {
     return put(key, value, 0);
+  }
+
+  /** Writes a key as {@link #put(Bytes, Bytes, Duration)} does; completes with the revision. */
+  CompletableFuture<Long> putAsync(Bytes key, Bytes value, Duration ttl);
+
+  /**
+   * Writes a key that expires after a TTL, and returns the new revision. The key outlasts this
+   * client and its process. Writing it again with a TTL starts that TTL, and writing it without one
+   * makes it permanent.
+   *
+   * @param ttl rounded up to seconds, and raised to the cluster's minimum
+   * @throws IllegalArgumentException if the TTL is not positive, or this client keeps the key
+   * @throws OutcomeUnknownException if the response was lost, so the key may have been written
+   */
+  long put(Bytes key, Bytes value, Duration ttl);
+
+  /** Writes text to a key as {@link #put(Bytes, Bytes, Duration)} does; returns the revision. */
+  default long put(String key, String value, Duration ttl) {
+    return put(Bytes.of(key), Bytes.of(value), ttl);
   }
 
   /** Deletes a range of keys, and completes with the number of keys deleted. */

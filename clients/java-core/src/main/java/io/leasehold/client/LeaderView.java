@@ -11,42 +11,54 @@ import java.util.Optional;
  * change.
  */
 public final class LeaderView implements AutoCloseable {
-  private final Bytes name;
   private final LeaderListener listener;
-  private final WatchedPrefix view;
+  private final WatchedPrefix<Optional<LockKey>> view;
+  private volatile Optional<Leader> leader = Optional.empty();
   private Optional<Leader> told = Optional.empty();
 
   private LeaderView(ObservableKeys cluster, Bytes name, LeaderListener listener) {
-    this.name = name;
     this.listener = listener;
     this.view =
-        new WatchedPrefix(cluster, name.plus(Bytes.of("/")), this::changed, cluster.callbacks());
+        new WatchedPrefix<>(
+            cluster,
+            name.plus(Bytes.of("/")),
+            entry -> LockKey.of(name, entry),
+            this::changed,
+            cluster.callbacks());
   }
 
   static LeaderView start(ObservableKeys cluster, String name, LeaderListener listener) {
     LeaderView view = new LeaderView(cluster, Bytes.of(name), listener);
+    view.findLeader();
     cluster.callbacks().execute(view::changed);
     return view;
   }
 
   private synchronized void changed() {
-    Optional<Leader> now = leader();
-    if (!now.equals(told)) {
-      told = now;
-      listener.on(now);
+    if (view == null) {
+      // A change during construction is handled when construction completes.
+      return;
+    }
+    findLeader();
+    if (!leader.equals(told)) {
+      told = leader;
+      listener.on(told);
     }
   }
 
-  /** Returns the last known leader. */
-  public Optional<Leader> leader() {
-    return view == null
-        ? Optional.empty()
-        : view.list().stream()
-            .flatMap(entry -> LockKey.of(name, entry).stream())
+  private synchronized void findLeader() {
+    leader =
+        view.list().stream()
+            .flatMap(Optional::stream)
             .min(Comparator.comparingLong(key -> key.entry().createRevision()))
             .filter(key -> key.mode() == WaitQueue.Mode.EXCLUSIVE)
             .map(LockKey::entry)
             .map(entry -> new Leader(entry.value().text(), entry.createRevision()));
+  }
+
+  /** Returns the last known leader. */
+  public Optional<Leader> leader() {
+    return leader;
   }
 
   /** Stops watching for changes. */

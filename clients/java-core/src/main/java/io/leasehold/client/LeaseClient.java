@@ -3,6 +3,7 @@ package io.leasehold.client;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.Waits;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.grpc.PasswordFile;
@@ -280,8 +281,13 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
   }
 
   @Override
+  public List<HeldLock> heldLocks(String prefix) {
+    return LockHolders.list(keys(), prefix);
+  }
+
+  @Override
   public boolean breakLock(String lock) {
-    return LockHolders.breakLock(clusters.ofName(lock).keys(), lock);
+    return LockHolders.breakLock(clusters.ofName(lock).keys().forLocks(), lock);
   }
 
   /** Returns the name that the client was given, or an empty string. */
@@ -478,13 +484,13 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
 
     /** Sets the total timeout of a request, across all members; 10 s by default. */
     public Builder requestTimeout(Duration timeout) {
-      requestTimeout = requirePositive("requestTimeout", timeout);
+      requestTimeout = Waits.requirePositive("requestTimeout", timeout);
       return this;
     }
 
     /** Sets the timeout for connecting to one member; 2 s by default. */
     public Builder connectTimeout(Duration timeout) {
-      connectTimeout = requirePositive("connectTimeout", timeout);
+      connectTimeout = Waits.requirePositive("connectTimeout", timeout);
       return this;
     }
 
@@ -511,13 +517,6 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
     public Builder callbackExecutor(Executor executor) {
       callbacks = executor;
       return this;
-    }
-
-    private static Duration requirePositive(String what, Duration duration) {
-      if (duration.isNegative() || duration.isZero()) {
-        throw new IllegalArgumentException(what + " must be longer than nothing: " + duration);
-      }
-      return duration;
     }
 
     /**

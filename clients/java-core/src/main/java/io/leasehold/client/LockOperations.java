@@ -1,6 +1,7 @@
 package io.leasehold.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,6 +63,17 @@ public interface LockOperations extends LockCalls {
    * @throws LeaseholdException if the holder cannot be read
    */
   Optional<LockHolder> holder(String lock);
+
+  /**
+   * Lists the locks, elections and semaphores whose names begin with a prefix, with their holders
+   * and waiters, sorted by name. The call reads all keys with that prefix at one revision.
+   *
+   * @param prefix empty for all locks
+   * @throws IllegalArgumentException if the client has several clusters, and the prefix covers keys
+   *     of more than one
+   * @throws LeaseholdException if the keys cannot be read
+   */
+  List<HeldLock> heldLocks(String prefix);
 
   /**
    * Takes a lock from its holder and passes it to the next waiter. The holder notices the loss

@@ -43,7 +43,7 @@ public final class Partitions implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final PartitionWorkers workers;
-  private final WatchedPrefix cache;
+  private final WatchedPrefix<KeyEntry> cache;
 
   private Partitions(Session session, InstanceKey key, Duration grace, PartitionConsumer consumer) {
     this.session = session;
@@ -53,8 +53,12 @@ public final class Partitions implements AutoCloseable {
     this.retry = new Retry(context.scheduler(), "instance " + key.instance() + " of " + key.name());
     this.workers = new PartitionWorkers(context, key.name(), consumer, changes::signal);
     this.cache =
-        new WatchedPrefix(
-            context.observableKeys(), Bytes.of(key.name() + "/"), changes::signal, Runnable::run);
+        new WatchedPrefix<>(
+            context.observableKeys(),
+            Bytes.of(key.name() + "/"),
+            entry -> entry,
+            changes::signal,
+            Runnable::run);
     var unused = session.ended().thenRun(changes::signal);
     session.addDirect(
         event -> {
@@ -93,7 +97,7 @@ public final class Partitions implements AutoCloseable {
               : context.identity().name().replace('/', '-') + "-";
       InstanceKey key =
           new InstanceKey(
-              context.keys(),
+              context.keys().forLocks(),
               context.leasing().holderKeys(),
               context.leasing().leases(),
               name,

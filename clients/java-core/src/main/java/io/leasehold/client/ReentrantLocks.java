@@ -181,6 +181,7 @@ public final class ReentrantLocks implements LockCalls {
     CompletableFuture<Boolean> isAnswered =
         context
             .keys()
+            .forLocks()
             .found(Read.of(KeyRange.of(WaitQueue.of(name).key(0, 0))))
             .handle(
                 (found, failure) ->

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.KeptKeys;
 import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.ObservedRange;
 import io.leasehold.client.internal.cluster.Retry;
@@ -16,7 +17,8 @@ import java.util.Optional;
  *
  * <p>Rewrites the key if it is deleted. If another client overwrites it, such as an instance with
  * the same ID, this stays unregistered until the key is deleted. Otherwise the two would overwrite
- * each other forever.
+ * each other forever. If this client keeps one key twice, the older registration writes it only
+ * after the newer one is closed.
  */
 public final class Registration implements AutoCloseable {
 
@@ -25,6 +27,7 @@ public final class Registration implements AutoCloseable {
   private final Session session;
   private final Retry retry;
   private final ObservedRange observed;
+  private final KeptKeys.Keeper keeper = this::writeIfPostponed;
 
   /** The key is watched once it was written. */
   @GuardedBy("this")
@@ -52,6 +55,10 @@ public final class Registration implements AutoCloseable {
   @GuardedBy("this")
   private boolean isToWriteAgain;
 
+  /** Whether a write was left to a newer registration of the same key. */
+  @GuardedBy("this")
+  private boolean isPostponed;
+
   private volatile boolean isClosed;
 
   private Registration(
@@ -67,16 +74,15 @@ public final class Registration implements AutoCloseable {
     this.value = value;
     this.session = session;
     this.observed =
-        new ObservedRange(
-            context.observableKeys(), KeyRange.of(key), new KeyListener(), Runnable::run);
+        ObservedRange.onSharedStream(context.observableKeys(), KeyRange.of(key), new KeyListener());
     this.retry = new Retry(context.scheduler(), "to write " + key);
     this.registeredLease = leaseId;
     this.knownIncarnation = incarnation;
     this.knownRevision = revision;
+    context.keys().keptKeys().add(key, keeper);
     if (revision != 0) {
       follow(incarnation, revision);
     }
-    context.keys().keptKeys().add(key);
     session.addDirect(this::heard);
     if (session.leaseId() != leaseId) {
       // The lease was replaced or granted before this listener was added.
@@ -178,6 +184,10 @@ public final class Registration implements AutoCloseable {
       if (isClosed) {
         return;
       }
+      isPostponed = !context.keys().keptKeys().isNewest(key, keeper);
+      if (isPostponed) {
+        return;
+      }
       if (isWriting) {
         isToWriteAgain = true;
         return;
@@ -206,6 +216,15 @@ public final class Registration implements AutoCloseable {
                     retry.failed(failure, this::write);
                   }
                 });
+  }
+
+  private void writeIfPostponed() {
+    synchronized (this) {
+      if (!isPostponed) {
+        return;
+      }
+    }
+    write();
   }
 
   private synchronized boolean isStaleAfterWrite() {
@@ -244,11 +263,9 @@ public final class Registration implements AutoCloseable {
   @Override
   public void close() {
     synchronized (this) {
-      if (!isClosed) {
-        context.keys().keptKeys().remove(key);
-      }
       isClosed = true;
     }
+    context.keys().keptKeys().remove(key, keeper);
     retry.close();
     observed.close();
     session.close();

@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import io.leasehold.client.internal.cluster.ObservableKeys;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,18 +10,18 @@ import org.jspecify.annotations.Nullable;
  * cluster is unreachable.
  */
 public final class ServiceView implements AutoCloseable {
-  private final String service;
-  private final Bytes prefix;
   private final ServiceListener listener;
-  private final WatchedPrefix view;
+  private final WatchedPrefix<ServiceInstance> view;
   private @Nullable List<ServiceInstance> told;
 
   private ServiceView(
       ObservableKeys cluster, String service, Bytes prefix, ServiceListener listener) {
-    this.service = service;
-    this.prefix = prefix;
     this.listener = listener;
-    this.view = new WatchedPrefix(cluster, prefix, this::changed, cluster.callbacks());
+    Function<KeyEntry, ServiceInstance> convert =
+        entry ->
+            new ServiceInstance(
+                service, entry.key().from(prefix.size()).text(), entry.value().text());
+    this.view = new WatchedPrefix<>(cluster, prefix, convert, this::changed, cluster.callbacks());
   }
 
   static ServiceView start(
@@ -42,14 +43,12 @@ public final class ServiceView implements AutoCloseable {
     }
   }
 
-  /** Returns the last known instances, ordered by ID. */
+  /**
+   * Returns the last known instances, ordered by ID, as a read-only list that later changes leave
+   * as it is.
+   */
   public List<ServiceInstance> instances() {
-    int begin = prefix.size();
-    return view.list().stream()
-        .map(
-            entry ->
-                new ServiceInstance(service, entry.key().from(begin).text(), entry.value().text()))
-        .toList();
+    return view.list();
   }
 
   /** Stops watching for changes. */

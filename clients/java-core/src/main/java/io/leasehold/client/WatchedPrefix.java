@@ -1,71 +1,64 @@
 package io.leasehold.client;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
+import io.leasehold.client.internal.PrefixSnapshot;
 import io.leasehold.client.internal.cluster.ObservableKeys;
 import io.leasehold.client.internal.cluster.ObservedRange;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
- * Keeps all keys of a prefix in memory and up to date. Any thread may read; changes are reported
- * after they become visible.
+ * Keeps all keys of a prefix in memory and up to date, each converted once. Any thread may read;
+ * changes are reported after they become visible.
  */
-final class WatchedPrefix implements ObservedRange.Listener, AutoCloseable {
+final class WatchedPrefix<T> implements ObservedRange.Listener, AutoCloseable {
   private final Runnable onChange;
   private final ObservedRange observed;
 
-  @GuardedBy("this")
-  private final Map<Bytes, KeyEntry> entries = new TreeMap<>();
+  /** Only the calls of the listener replace it, and they run one at a time. */
+  private volatile PrefixSnapshot<T> snapshot;
 
   /** Reads the keys, which must succeed, and watches them. */
-  WatchedPrefix(ObservableKeys cluster, Bytes prefix, Runnable onChange, Executor executor) {
+  WatchedPrefix(
+      ObservableKeys cluster,
+      Bytes prefix,
+      Function<KeyEntry, T> convert,
+      Runnable onChange,
+      Executor executor) {
     this.onChange = onChange;
     KeyRange range = KeyRange.prefix(prefix);
     long incarnation = cluster.incarnations().moves();
     Found found = cluster.keys().read(Read.of(range));
-    replace(found);
-    observed = new ObservedRange(cluster, range, this, executor);
+    snapshot = PrefixSnapshot.empty(convert).replacedBy(found.entries());
+    observed = ObservedRange.onOwnStream(cluster, range, this, executor);
     observed.watchAfter(incarnation, found.revision());
-  }
-
-  private synchronized void replace(Found all) {
-    entries.clear();
-    all.entries().forEach(entry -> entries.put(entry.key(), entry));
   }
 
   @Override
   public void reloaded(long incarnation, Found all) {
-    replace(all);
+    PrefixSnapshot<T> before = snapshot;
+    snapshot = before.replacedBy(all.entries());
     onChange.run();
   }
 
   @Override
   public void changed(long incarnation, List<KeyChange> changes) {
-    synchronized (this) {
-      for (KeyChange change : changes) {
-        if (change.isDeletion()) {
-          entries.remove(change.entry().key());
-        } else {
-          entries.put(change.entry().key(), change.entry());
-        }
-      }
-    }
+    PrefixSnapshot<T> before = snapshot;
+    snapshot = before.with(changes);
     onChange.run();
   }
 
-  /** Returns a key as it was last known. */
-  synchronized Optional<KeyEntry> get(Bytes key) {
-    return Optional.ofNullable(entries.get(key));
+  /** Returns the last known state of a key. */
+  Optional<T> get(Bytes key) {
+    return snapshot.get(key);
   }
 
-  /** Returns the keys as they were last known, in order. */
-  synchronized List<KeyEntry> list() {
-    return List.copyOf(entries.values());
+  /** Returns the last known keys in order, as a read-only list that all callers share. */
+  List<T> list() {
+    return snapshot.values();
   }
 
   @Override

@@ -140,6 +140,25 @@ final class LockedCallTest {
   }
 
   @Test
+  void theFunctionOfAsynchronousWorkReleasesItsLockWithoutWaitingForItself() {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    var result =
+        call(DEFAULTS)
+            .runAsync(
+                hold -> {
+                  released.complete(hold.release());
+                  return stage;
+                });
+    assertThat(released).succeedsWithin(SOON).isEqualTo(true);
+    assertThat(cluster.queue("l/")).isEmpty();
+    stage.complete("done");
+    assertThatThrownBy(result::join).hasCauseInstanceOf(LeaseLostException.class);
+    assertThatThrownBy(() -> call(DEFAULTS).run(Hold::release))
+        .as("blocking work ends in the same way")
+        .isInstanceOf(LeaseLostException.class);
+  }
+
+  @Test
   void asynchronousReleasesBlockNoThread() {
     AtomicInteger working = new AtomicInteger();
     var results =

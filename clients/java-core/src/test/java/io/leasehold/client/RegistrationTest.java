@@ -3,8 +3,12 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.client.sim.Request;
 import io.leasehold.client.sim.Request.Kind;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -162,6 +166,96 @@ final class RegistrationTest {
     second.close();
     assertRegistered(first);
     assertThat(valueOfKey()).isEqualTo("b");
+  }
+
+  @Test
+  void theOlderOfTwoRegistrationsWritesOnlyAfterTheNewerIsClosed() {
+    Registration older = register();
+    long olderLease = leaseOfKey();
+    Registration newer = register();
+    newer.update("b");
+    cluster.member.endLease(olderLease);
+    cluster.pass(TTL);
+    assertThat(valueOfKey()).isEqualTo("b");
+
+    int writes = cluster.asked(Kind.COMMIT);
+    cluster.member.delete(KEY);
+    assertRegistered(newer);
+    assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(writes + 1);
+
+    newer.close();
+    assertRegistered(older);
+    assertThat(valueOfKey()).isEqualTo("a");
+  }
+
+  private List<Registration> keepMany(int count) {
+    List<Registration> all =
+        IntStream.range(0, count)
+            .mapToObj(
+                i ->
+                    Registration.startSoon(cluster.context, Bytes.of("k/" + i), Bytes.of("v"), TTL))
+            .toList();
+    cluster.settle();
+    assertThat(all).allMatch(Registration::isRegistered);
+    return all;
+  }
+
+  @Test
+  void keptKeysAtRestSendOnlyRenewalsAndTheProbesOfOneStream() {
+    List<Registration> all = keepMany(300);
+    cluster.pass(Duration.ofSeconds(10));
+    assertThat(cluster.network.streams("Watch")).hasSize(1);
+    assertThat(cluster.network.probes.get()).isBetween(1, 5);
+    assertThat(cluster.asked(Kind.READ)).isZero();
+    assertThat(cluster.asked(Kind.WATCH)).isEqualTo(all.size());
+
+    cluster.member.delete("k/7");
+    cluster.settle();
+    assertThat(cluster.entry("k/7")).isPresent();
+    assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(all.size() + 1);
+  }
+
+  @Test
+  void eachKeyReturnsAfterTheSharedStreamWasReplaced() {
+    List<Registration> all = keepMany(5);
+    cluster.network.breakStreams();
+    cluster.member.delete("k/1");
+    cluster.member.put("elsewhere", "x");
+    cluster.member.compact();
+    cluster.member.delete("k/3");
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(cluster.queue("k/")).hasSameSizeAs(all);
+    assertThat(cluster.watchCount()).isEqualTo(all.size());
+  }
+
+  @Test
+  void aRefusedOrClosedWatchLeavesTheOthersOnTheirStream() {
+    List<Registration> others = keepMany(2);
+    cluster.refuse(Kind.WATCH);
+    Registration refused = register();
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(cluster.asked(Kind.WATCH)).as("one for each key, and one retry").isEqualTo(4);
+    cluster.member.delete(KEY);
+    assertRegistered(refused);
+
+    refused.close();
+    cluster.settle();
+    assertThat(cluster.watchCount()).isEqualTo(others.size());
+    others.forEach(Registration::close);
+    cluster.settle();
+    assertThat(cluster.network.streams("Watch")).isEmpty();
+  }
+
+  @Test
+  void aWatchThatIsClosedBeforeItIsCreatedIsCanceled() {
+    List<Registration> others = keepMany(1);
+    CompletableFuture<Request> delayed = new CompletableFuture<>();
+    cluster.script(Kind.WATCH).add(delayed::complete);
+    register().close();
+    cluster.settle();
+    delayed.join().serve();
+    cluster.settle();
+    assertThat(cluster.watchCount()).isEqualTo(others.size());
   }
 
   @Test

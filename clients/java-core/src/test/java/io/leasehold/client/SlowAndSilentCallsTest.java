@@ -157,7 +157,7 @@ final class SlowAndSilentCallsTest {
   void aLateResponseToACallCountsFromItsOwnRequest() {
     network.latency = LATE;
     long sentNanos = cluster.time.nanoTime();
-    var grant = cluster.context.leasing().leases().granted(TTL);
+    var grant = cluster.context.leasing().leases().grantAsync(TTL);
     cluster.pass(LATE);
     assertThat(grant)
         .isCompletedWithValueMatching(lease -> lease.validUntilNanos() < sentNanos + TTL.toNanos());

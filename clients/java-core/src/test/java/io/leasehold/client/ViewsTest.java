@@ -181,6 +181,23 @@ final class ViewsTest {
   }
 
   @Test
+  void readsShareOneReadOnlySnapshot() {
+    cluster.member.put("services/web/1", "a");
+    ServiceView view = view();
+    KeyCache cache =
+        KeyCache.start(cluster.context.observableKeys(), Bytes.of("services/"), all -> {});
+    List<ServiceInstance> before = view.instances();
+    assertThat(view.instances()).isSameAs(before);
+    assertThat(cache.entries()).isSameAs(cache.entries());
+    assertThatThrownBy(before::clear).isInstanceOf(UnsupportedOperationException.class);
+
+    cluster.member.put("services/web/2", "b");
+    cluster.settle();
+    assertThat(before).containsExactly(ONE);
+    assertThat(view.instances().get(0)).isSameAs(before.get(0));
+  }
+
+  @Test
   void invalidServiceNameIsRejected() {
     assertThatThrownBy(() -> registry.discover("a/b", heard::add))
         .isInstanceOf(IllegalArgumentException.class);

@@ -2,10 +2,12 @@ package io.leasehold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.client.sim.Request;
 import io.leasehold.client.sim.Request.Kind;
+import io.leasehold.client.sim.SimulatedMember.Peer;
 import io.leasehold.core.state.MemoryStore;
 import java.time.Duration;
 import java.util.List;
@@ -46,16 +48,25 @@ final class WatchTest {
     assertThat(events).containsExactly(new WatchEvent.Compacted(51, 4));
   }
 
+  /** Confirms a watch at revision 0. */
+  private record Lagging(Peer client) implements Peer {
+    @Override
+    public void send(Message message) {
+      WatchResponse response = (WatchResponse) message;
+      client.send(response.getCreated() ? response.toBuilder().clearHeader().build() : response);
+    }
+
+    @Override
+    public boolean isOpen() {
+      return client.isOpen();
+    }
+  }
+
   @Test
   void aLaggingMemberIsNotANewIncarnation() {
-    var lagging = WatchResponse.newBuilder().setCreated(true).build();
     cluster
         .script(Kind.WATCH)
-        .add(
-            request -> {
-              request.call().send(lagging);
-              request.serve();
-            });
+        .add(request -> cluster.member.serve(request.message(), new Lagging(request.call())));
     cluster.network.breakStreams();
     cluster.member.put("k", "");
     cluster.pass(Duration.ofSeconds(1));

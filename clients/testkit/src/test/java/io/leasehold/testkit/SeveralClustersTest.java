@@ -1,9 +1,11 @@
 package io.leasehold.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.DistributedLock;
+import io.leasehold.client.HeldLock;
 import io.leasehold.client.Hold;
 import io.leasehold.client.KeyCache;
 import io.leasehold.client.KeyEntry;
@@ -48,7 +50,10 @@ final class SeveralClustersTest {
     assertThat(client.keys().get(Bytes.of("orders/instance"))).isEmpty();
     try (Hold hold = client.tryHold("orders/7", TTL, TTL).orElseThrow()) {
       assertThat(hold.isHeld()).isTrue();
-      client.keys().put(Bytes.of("orders/last"), Bytes.of("7"));
+      assertThat(client.heldLocks("orders/"))
+          .extracting(HeldLock::name)
+          .containsExactly("orders/7");
+      client.keys().put("orders/last", "7", Duration.ofHours(1));
       client.keys().put(Bytes.of("last"), Bytes.of("orders"));
     }
   }
@@ -65,6 +70,7 @@ final class SeveralClustersTest {
       try (LeaseClient both =
           LeaseClient.connect(one.connectString() + ",orders/=" + other.connectString())) {
         serve(both);
+        assertThatThrownBy(() -> both.heldLocks("")).hasMessageContaining("several clusters");
         assertThat(both.cluster("orders/42").members()).isEqualTo(second.cluster().members());
       }
       assertThat(first.keys().get(Bytes.of("last"))).isPresent();

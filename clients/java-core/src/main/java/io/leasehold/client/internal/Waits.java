@@ -15,6 +15,14 @@ public final class Waits {
 
   private Waits() {}
 
+  /** Returns the value of a timeout setting, which must be positive. */
+  public static Duration requirePositive(String setting, Duration timeout) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new IllegalArgumentException(setting + " must be longer than nothing: " + timeout);
+    }
+    return timeout;
+  }
+
   /**
    * Returns whether a future has completed in time. An already interrupted thread still waits and
    * keeps its interrupt flag; a new interrupt ends the wait.

@@ -62,7 +62,7 @@ final class KeyCalls {
 
   static TxnOp put(PutRequest put) {
     return new TxnOp.Put(
-        bytes(put.getKey()), bytes(put.getValue()), put.getLease(), false, false, false);
+        bytes(put.getKey()), bytes(put.getValue()), put.getLease(), false, false, put.getPrevKv());
   }
 
   static TxnOp range(RangeRequest read) {
@@ -89,6 +89,8 @@ final class KeyCalls {
         op.getResponseRangeBuilder()
             .setCount(range.count())
             .addAllKvs(range.keyValues().stream().map(KeyCalls::message).toList());
+      } else if (one instanceof TxnOpResult.Put put && put.previous() != null) {
+        op.getResponsePutBuilder().setPrevKv(message(put.previous()));
       }
     }
     return response;

@@ -9,12 +9,15 @@ import io.leasehold.core.key.KeyEvent;
 
 /** Sends the events of one watch from the state machine's history, one revision a message. */
 final class ServedWatch implements SimulatedMember.Subscription {
+  final long id;
   private final SimulatedMember member;
   private final SimulatedMember.Peer peer;
   private final KeyBounds range;
   private long next;
 
-  ServedWatch(SimulatedMember member, SimulatedMember.Peer peer, WatchCreateRequest request) {
+  ServedWatch(
+      SimulatedMember member, SimulatedMember.Peer peer, long id, WatchCreateRequest request) {
+    this.id = id;
     this.member = member;
     this.peer = peer;
     range = KeyCalls.bounds(request.getKey(), request.getRangeEnd());
@@ -26,7 +29,7 @@ final class ServedWatch implements SimulatedMember.Subscription {
   }
 
   private WatchResponse.Builder response() {
-    return WatchResponse.newBuilder().setHeader(member.header());
+    return WatchResponse.newBuilder().setHeader(member.header()).setWatchId(id);
   }
 
   @Override

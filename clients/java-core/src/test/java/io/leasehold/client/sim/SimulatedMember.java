@@ -13,7 +13,6 @@ import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.TxnRequest;
@@ -65,6 +64,7 @@ public final class SimulatedMember {
   private final List<Subscription> subscriptions = new ArrayList<>();
 
   private long lastLease = 0x100;
+  private long lastWatcher;
   private long lastIndex;
   private boolean isSuspended;
   final AtomicLong incarnation = new AtomicLong();
@@ -156,7 +156,7 @@ public final class SimulatedMember {
     if (request instanceof LockRequest lock) {
       new ServedLock(this, peer, lock).serve();
     } else if (request instanceof WatchRequest watch) {
-      subscribe(new ServedWatch(this, peer, watch.getCreateRequest()));
+      subscribe(new ServedWatch(this, peer, ++lastWatcher, watch.getCreateRequest()));
     } else {
       peer.send(answer(request).build());
     }
@@ -172,10 +172,11 @@ public final class SimulatedMember {
           .toBuilder()
           .setHeader(header());
     } else if (request instanceof PutRequest put) {
-      return PutResponse.newBuilder()
-          .setHeader(transact(Transaction.of(KeyCalls.put(put))).getHeader());
+      TxnResponse.Builder done = transact(Transaction.of(KeyCalls.put(put)));
+      return done.getResponses(0).getResponsePut().toBuilder().setHeader(done.getHeader());
     } else if (request instanceof LeaseGrantRequest grant) {
-      return LeaseGrantResponse.newBuilder().setID(grant(grant.getTTL())).setTTL(grant.getTTL());
+      long id = grant(grant.getID() == 0 ? ++lastLease : grant.getID(), grant.getTTL());
+      return LeaseGrantResponse.newBuilder().setID(id).setTTL(grant.getTTL());
     } else if (request instanceof LeaseRevokeRequest revoke) {
       if (!hasLease(revoke.getID())) {
         throw NO_LEASE.asRuntimeException();
@@ -253,6 +254,10 @@ public final class SimulatedMember {
     }
   }
 
+  synchronized void cancelWatcher(long id) {
+    subscriptions.removeIf(one -> one instanceof ServedWatch watch && watch.id == id);
+  }
+
   private void publishTo(Predicate<Subscription> affected) {
     subscriptions.removeIf(one -> affected.test(one) && endsAfterPublishing(one));
   }
@@ -278,9 +283,13 @@ public final class SimulatedMember {
   }
 
   public synchronized long grant(long seconds) {
-    apply(new Command.Grant(++lastLease, seconds * 1000));
-    renew(machine.leases().get(lastLease));
-    return lastLease;
+    return grant(++lastLease, seconds);
+  }
+
+  private long grant(long id, long seconds) {
+    apply(new Command.Grant(id, seconds * 1000));
+    renew(machine.leases().get(id));
+    return id;
   }
 
   public synchronized long leaseCount() {

@@ -151,6 +151,8 @@ public final class SimulatedNetwork implements Network {
     if (isProbe(message)) {
       probes.incrementAndGet();
       answerProbe(call, message);
+    } else if (message instanceof WatchRequest watch && watch.hasCancelRequest()) {
+      member.cancelWatcher(watch.getCancelRequest().getWatchId());
     } else if (message instanceof StatusRequest) {
       statusCalls.incrementAndGet();
       beforeStatus.accept(call);

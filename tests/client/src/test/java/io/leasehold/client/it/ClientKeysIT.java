@@ -6,16 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.CompactedException;
 import io.leasehold.client.Condition;
+import io.leasehold.client.HeldLock;
 import io.leasehold.client.Hold;
 import io.leasehold.client.KeyEntry;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseNotFoundException;
+import io.leasehold.client.LeaseStatus;
 import io.leasehold.client.LockHolder;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
+import io.leasehold.client.Registration;
+import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.WatchEvent;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +69,43 @@ final class ClientKeysIT extends WithClient {
     assertThat(client.keys().delete(KeyRange.prefix(key("k/")))).isEqualTo(2);
     assertThat(client.keys().get(key("k/a"))).isEmpty();
     assertThat(client.keys().read(all.atRevision(second)).count()).isEqualTo(2);
+  }
+
+  @Test
+  void aKeyWithATtlHasOneLeaseAndLocksAreListedWithinANamespace() throws Exception {
+    Duration ttl = Duration.ofHours(1);
+    try (LeaseClient team =
+            LeaseClient.builder(cluster.endpoints()).namespace("ttl/").name("t").build();
+        Hold hold = team.tryHold("job", SOON, SOON).orElseThrow()) {
+      team.keys().put("job/status", "1", ttl);
+      long first = entries("ttl/job/status").get(0).leaseId();
+      // The hash in the lease's ID is that of the full key.
+      client.keys().put("ttl/job/status", "2", ttl);
+      long second = entries("ttl/job/status").get(0).leaseId();
+      assertThat(client.leases().timeToLive(first, false)).isEmpty();
+      assertThat(client.leases().timeToLive(second, false))
+          .map(LeaseStatus::grantedTtl)
+          .contains(ttl);
+
+      LockHolder holder = team.holder("job").orElseThrow();
+      assertThat(holder.key()).isEqualTo(hold.key());
+      assertThat(team.heldLocks(""))
+          .containsExactly(new HeldLock("job", List.of(holder), List.of(), List.of()));
+    }
+  }
+
+  @Test
+  void eachOfManyKeptKeysReturnsAfterItsDeletion() {
+    int count = 300;
+    List<Registration> all =
+        IntStream.range(0, count)
+            .mapToObj(i -> new ServiceInstance("many", Integer.toString(i), "v"))
+            .map(instance -> client.registry().registerSoon(instance, SOON))
+            .toList();
+    awaitQueue("services/many/", count);
+    all.get(0).close();
+    assertThat(client.keys().delete(KeyRange.prefix("services/many/"))).isEqualTo(count - 1);
+    awaitQueue("services/many/", count - 1);
   }
 
   @Test

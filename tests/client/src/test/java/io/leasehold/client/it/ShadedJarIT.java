@@ -59,6 +59,14 @@ final class ShadedJarIT {
   }
 
   @Test
+  void aClientConfiguresOnlyItsOwnNetty() {
+    LeaseClient.connect("127.0.0.1:1").close();
+    assertThat(System.getProperties().stringPropertyNames())
+        .filteredOn(name -> name.endsWith("netty.jfr.enabled"))
+        .containsExactly("io.leasehold.client.shaded.grpc.netty.shaded.io.netty.jfr.enabled");
+  }
+
+  @Test
   void jarDeclaresItsModuleName() {
     assertThat(ModuleFinder.of(jar).findAll())
         .extracting(module -> module.descriptor().name())

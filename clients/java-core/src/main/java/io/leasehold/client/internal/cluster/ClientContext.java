@@ -131,6 +131,7 @@ public final class ClientContext implements AutoCloseable {
         new GrpcLeases(calls, namespace, callbacks, settings.rule(), kept, this::revoked);
     RevokedLeases revokedLeases = new RevokedLeases(leases, incarnations, scheduler);
     incarnations.addListener(revokedLeases::incarnationChanged);
+    GrpcKeyValue keys = new GrpcKeyValue(calls, namespace, callbacks, leaseIds);
     LeaseContext leasing =
         new LeaseContext(
             scheduler,
@@ -139,9 +140,8 @@ public final class ClientContext implements AutoCloseable {
             revokedLeases,
             incarnations,
             sessions,
-            new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.CONTINUE),
+            keys.forHolders(),
             settings.name());
-    GrpcKeyValue keys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.FAIL);
     GrpcWatch watches = new GrpcWatch(transport, namespace, callbacks);
     exchange =
         new LockExchange(transport, namespace, settings.rule(), leaseIds, settings.prefersLeader());

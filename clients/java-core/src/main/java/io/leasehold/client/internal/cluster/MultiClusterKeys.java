@@ -11,6 +11,7 @@ import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,16 @@ final class MultiClusterKeys implements KeyValue {
   public long put(Bytes key, Bytes value, long leaseId) {
     LockContext cluster = clusters.of(key);
     return cluster.keys().put(key, value, CallFutures.await(leaseAt(cluster, leaseId)));
+  }
+
+  @Override
+  public CompletableFuture<Long> putAsync(Bytes key, Bytes value, Duration ttl) {
+    return clusters.of(key).keys().putAsync(key, value, ttl);
+  }
+
+  @Override
+  public long put(Bytes key, Bytes value, Duration ttl) {
+    return clusters.of(key).keys().put(key, value, ttl);
   }
 
   @Override

@@ -27,6 +27,7 @@ public final class ObservedRange implements AutoCloseable {
   private final ObservableKeys cluster;
   private final KeyRange range;
   private final Listener listener;
+  private final Starter starter;
   private final Executor executor;
   private final Retry retry;
   private volatile boolean isClosed;
@@ -34,8 +35,35 @@ public final class ObservedRange implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable Watcher watcher;
 
-  public ObservedRange(
+  private interface Starter {
+    Watcher watch(long incarnation, long fromRevision, WatchObserver observer);
+  }
+
+  /** Observes a range for a listener that may be slow, which then delays no other watch. */
+  public static ObservedRange onOwnStream(
       ObservableKeys cluster, KeyRange range, Listener listener, Executor executor) {
+    Starter starter =
+        (incarnation, from, observer) ->
+            cluster.watches().watch(range, incarnation, from, observer, executor);
+    return new ObservedRange(cluster, range, listener, starter, executor);
+  }
+
+  /** Observes a range for a listener that never blocks. */
+  public static ObservedRange onSharedStream(
+      ObservableKeys cluster, KeyRange range, Listener listener) {
+    Starter starter =
+        (incarnation, from, observer) ->
+            cluster.watches().watchOnSharedStream(range, incarnation, from, observer);
+    return new ObservedRange(cluster, range, listener, starter, Runnable::run);
+  }
+
+  private ObservedRange(
+      ObservableKeys cluster,
+      KeyRange range,
+      Listener listener,
+      Starter starter,
+      Executor executor) {
+    this.starter = starter;
     this.cluster = cluster;
     this.range = range;
     this.listener = listener;
@@ -46,10 +74,7 @@ public final class ObservedRange implements AutoCloseable {
   /** Starts to watch after a revision whose state the listener has. */
   public synchronized void watchAfter(long incarnation, long revision) {
     if (!isClosed) {
-      watcher =
-          cluster
-              .watches()
-              .watch(range, incarnation, revision + 1, new Observer(incarnation), executor);
+      watcher = starter.watch(incarnation, revision + 1, new Observer(incarnation));
     }
   }
 

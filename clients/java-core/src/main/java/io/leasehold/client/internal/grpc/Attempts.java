@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.grpc;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.MessageLite;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks one request of {@link Calls} across retries. Any thread; each attempt hands the fields to
  * the next.
  */
-final class Attempts<Q, A> {
+final class Attempts<Q, A> implements CallQueue.Call {
 
   /** The number of slow attempts of one request that stay open. */
   private static final int SLOW_ATTEMPTS_MAX = 3;
@@ -52,7 +53,7 @@ final class Attempts<Q, A> {
   private final @Nullable A whenGone;
 
   private final Function<CallFailure, RuntimeException> exception;
-  private Calls.OnClose onClose = Calls.OnClose.FAIL;
+  private Calls.Lane lane = Calls.Lane.QUEUED;
   private HolderHeaders holder;
   private long deadlineNanos;
   private int failures;
@@ -94,30 +95,49 @@ final class Attempts<Q, A> {
     return this;
   }
 
-  CompletableFuture<Answered<A>> start(Calls.OnClose onClose) {
-    this.onClose = onClose;
-    calls.endWithClient(result, onClose, this::endAsClosed);
+  CompletableFuture<Answered<A>> start(Calls.Lane lane) {
+    this.lane = lane;
+    calls.endWithClient(result, lane, this::endAsClosed);
     var unused = result.whenComplete((answer, failure) -> open.forEach(Answer::cancel));
+    if (lane == Calls.Lane.QUEUED && !calls.refuses(lane)) {
+      calls.queue.add(this);
+    } else {
+      send(settings.requestTimeout().toNanos());
+    }
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<?> result() {
+    return result;
+  }
+
+  @Override
+  public int requestBytes() {
+    return ((MessageLite) request).getSerializedSize();
+  }
+
+  @Override
+  public void send(long timeoutNanos) {
     platform
         .network()
         .begin(
             endpoints.current().channel(),
             () -> {
-              deadlineNanos = clock.nanoTime() + settings.requestTimeout().toNanos();
+              deadlineNanos = clock.nanoTime() + timeoutNanos;
               try {
                 next();
               } catch (RuntimeException | Error e) {
                 result.completeExceptionally(e);
               }
             });
-    return result;
   }
 
   private void next() {
     if (result.isDone()) {
       return;
     }
-    if (calls.refuses(onClose)) {
+    if (calls.refuses(lane)) {
       endAsClosed();
       return;
     }

@@ -29,10 +29,14 @@ public final class Calls {
     NEVER
   }
 
-  /** What happens to a request while a closed client still waits for its work and its revokes. */
-  public enum OnClose {
-    FAIL,
-    CONTINUE
+  /** Decides whether a request waits for its turn, and what closing the client does to it. */
+  public enum Lane {
+    /** It waits in the {@link CallQueue}, and fails when the client begins to close. */
+    QUEUED,
+    /** It is sent at once, as a lock needs, and fails when the client begins to close. */
+    IMMEDIATE,
+    /** It is sent at once, even while a closed client waits for its work and its revokes. */
+    UNTIL_DISCONNECT
   }
 
   /** Holds a response and the time its request was sent. */
@@ -43,12 +47,13 @@ public final class Calls {
   final Endpoints endpoints;
   final HolderHeaders holder;
   final OutageLog outage;
+  final CallQueue queue;
   private final AtomicLong writesInDoubt = new AtomicLong();
   private volatile boolean isClosing;
   private volatile boolean isClosed;
 
   /** Aborts each pending request, and says what a close does to it. */
-  private final Map<Runnable, OnClose> unanswered = new ConcurrentHashMap<>();
+  private final Map<Runnable, Lane> unanswered = new ConcurrentHashMap<>();
 
   Calls(
       Platform platform,
@@ -61,6 +66,7 @@ public final class Calls {
     this.endpoints = endpoints;
     this.holder = holder;
     this.outage = outage;
+    this.queue = new CallQueue(platform, settings.requestTimeout());
   }
 
   /** Returns how many attempts had no response, and so may take effect later. */
@@ -68,20 +74,20 @@ public final class Calls {
     return writesInDoubt.get();
   }
 
-  /** Sends a request for a caller that has exceptions of its own. */
+  /** Sends a request at once, for a caller that has exceptions of its own. */
   public <Q, A> CompletableFuture<A> send(
       MethodDescriptor<Q, A> method,
       Q request,
       Repeat repeat,
       Function<CallFailure, RuntimeException> exception) {
     return new Attempts<>(this, method, request, repeat, null, exception)
-        .start(OnClose.FAIL)
+        .start(Lane.IMMEDIATE)
         .thenApply(Answered::answer);
   }
 
   <Q, A> CompletableFuture<Answered<A>> call(
       MethodDescriptor<Q, A> method, Q request, Repeat repeat) {
-    return call(method, request, repeat, OnClose.FAIL, null);
+    return call(method, request, repeat, Lane.QUEUED, null);
   }
 
   /**
@@ -89,13 +95,8 @@ public final class Calls {
    * result is {@code whenGone}.
    */
   <Q, A> CompletableFuture<Answered<A>> call(
-      MethodDescriptor<Q, A> method,
-      Q request,
-      Repeat repeat,
-      OnClose onClose,
-      @Nullable A whenGone) {
-    return new Attempts<>(this, method, request, repeat, whenGone, Failures::exception)
-        .start(onClose);
+      MethodDescriptor<Q, A> method, Q request, Repeat repeat, Lane lane, @Nullable A whenGone) {
+    return new Attempts<>(this, method, request, repeat, whenGone, Failures::exception).start(lane);
   }
 
   void countWriteInDoubt() {
@@ -106,12 +107,12 @@ public final class Calls {
     return isClosed;
   }
 
-  boolean refuses(OnClose onClose) {
-    return isClosed || (isClosing && onClose == OnClose.FAIL);
+  boolean refuses(Lane lane) {
+    return isClosed || (isClosing && lane != Lane.UNTIL_DISCONNECT);
   }
 
-  void endWithClient(CompletableFuture<?> result, OnClose onClose, Runnable end) {
-    unanswered.put(end, onClose);
+  void endWithClient(CompletableFuture<?> result, Lane lane, Runnable end) {
+    unanswered.put(end, lane);
     var unused = result.whenComplete((answer, failure) -> unanswered.remove(end));
   }
 
@@ -133,7 +134,7 @@ public final class Calls {
       result.completeExceptionally(closed());
       return result;
     }
-    endWithClient(result, OnClose.FAIL, () -> result.completeExceptionally(closed()));
+    endWithClient(result, Lane.IMMEDIATE, () -> result.completeExceptionally(closed()));
     platform
         .network()
         .begin(
@@ -179,7 +180,7 @@ public final class Calls {
     return new UnavailableException("the client is closed", null);
   }
 
-  /** Fails all further calls except those with {@link OnClose#CONTINUE}. */
+  /** Fails all further calls except those with {@link Lane#UNTIL_DISCONNECT}. */
   public void beginClose() {
     isClosing = true;
   }
@@ -197,11 +198,11 @@ public final class Calls {
     unanswered.keySet().forEach(Runnable::run);
   }
 
-  /** Fails pending requests except those with {@link OnClose#CONTINUE}. */
+  /** Fails pending requests except those with {@link Lane#UNTIL_DISCONNECT}. */
   public void endOrdinaryCalls() {
     unanswered.forEach(
-        (end, onClose) -> {
-          if (onClose == OnClose.FAIL) {
+        (end, lane) -> {
+          if (lane != Lane.UNTIL_DISCONNECT) {
             end.run();
           }
         });

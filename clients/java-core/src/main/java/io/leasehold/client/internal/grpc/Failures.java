@@ -25,6 +25,7 @@ public final class Failures {
   public static final String UNKNOWN_HOST = "the name has no address";
 
   private static final String LEASE_NOT_FOUND = "etcdserver: requested lease not found";
+  private static final String LEASE_EXISTS = "etcdserver: lease already exists";
   private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
   private static final String OVERLOADED = "etcdserver: too many requests";
@@ -140,6 +141,10 @@ public final class Failures {
 
   static boolean isLeaseNotFound(Status status) {
     return LEASE_NOT_FOUND.equals(status.getDescription());
+  }
+
+  static boolean isLeaseIdTaken(Status status) {
+    return LEASE_EXISTS.equals(status.getDescription());
   }
 
   /** Returns the failure of a read-only request to one member. */

@@ -28,7 +28,9 @@ public record GrpcHandOvers(Calls calls, Namespace namespace) {
                 calls.call(
                     LocksGrpc.getHandOverMethod(),
                     request,
-                    token == 0 ? Repeat.NEVER : Repeat.SAFE))
+                    token == 0 ? Repeat.NEVER : Repeat.SAFE,
+                    Calls.Lane.IMMEDIATE,
+                    null))
             .answer();
     return new HandOverResult(
         response.getToken(),

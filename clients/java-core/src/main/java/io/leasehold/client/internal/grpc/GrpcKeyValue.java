@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.grpc;
 
 import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyEntry;
 import io.leasehold.client.KeyRange;
@@ -14,10 +15,13 @@ import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.KeptKeys;
 import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.grpc.Calls.Lane;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Implements {@link KeyValue} over gRPC, within a {@link Namespace}. */
@@ -25,14 +29,37 @@ public final class GrpcKeyValue implements KeyValue {
   private final Calls calls;
   private final Namespace namespace;
   private final Executor callbacks;
-  private final Calls.OnClose onClose;
-  private final KeptKeys keptKeys = new KeptKeys();
+  private final Lane lane;
+  private final KeptKeys keptKeys;
+  private final LongSupplier leaseIds;
 
-  public GrpcKeyValue(Calls calls, Namespace namespace, Executor callbacks, Calls.OnClose onClose) {
-    this.onClose = onClose;
-    this.namespace = namespace;
+  /** {@code leaseIds} supplies random numbers for the leases of keys with a TTL. */
+  public GrpcKeyValue(Calls calls, Namespace namespace, Executor callbacks, LongSupplier leaseIds) {
     this.calls = calls;
+    this.namespace = namespace;
     this.callbacks = callbacks;
+    this.leaseIds = leaseIds;
+    this.keptKeys = new KeptKeys();
+    this.lane = Lane.QUEUED;
+  }
+
+  private GrpcKeyValue(GrpcKeyValue keys, Lane lane) {
+    this.calls = keys.calls;
+    this.namespace = keys.namespace;
+    this.callbacks = keys.callbacks;
+    this.leaseIds = keys.leaseIds;
+    this.keptKeys = keys.keptKeys;
+    this.lane = lane;
+  }
+
+  /** Returns the same keys for the requests of locks, which wait behind no other calls. */
+  public GrpcKeyValue forLocks() {
+    return new GrpcKeyValue(this, Lane.IMMEDIATE);
+  }
+
+  /** As {@link #forLocks}, for requests that go on while a closed client's work stops. */
+  public GrpcKeyValue forHolders() {
+    return new GrpcKeyValue(this, Lane.UNTIL_DISCONNECT);
   }
 
   /**
@@ -54,7 +81,7 @@ public final class GrpcKeyValue implements KeyValue {
             KVGrpc.getRangeMethod(),
             ClientMessages.range(namespace.inside(read)),
             Repeat.READ,
-            onClose,
+            lane,
             null)
         .thenApply(a -> ClientMessages.found(a.answer(), a.answer().getHeader().getRevision()))
         .thenApply(namespace::outside);
@@ -68,19 +95,23 @@ public final class GrpcKeyValue implements KeyValue {
     keptKeys.requireNotKept(key);
     Put put = new Put(namespace.inside(key), value, leaseId);
     return calls
-        .call(KVGrpc.getPutMethod(), ClientMessages.put(put), Repeat.NEVER, onClose, null)
+        .call(KVGrpc.getPutMethod(), ClientMessages.put(put), Repeat.NEVER, lane, null)
         .thenApply(a -> a.answer().getHeader().getRevision());
+  }
+
+  private CompletableFuture<Long> written(Bytes key, Bytes value, Duration ttl) {
+    keptKeys.requireNotKept(key);
+    PutRequest put = ClientMessages.put(new Put(namespace.inside(key), value, 0));
+    return new ExpiringPut(calls, put, ttl, leaseIds, Failures::exception)
+        .start()
+        .thenApply(response -> response.getHeader().getRevision());
   }
 
   private CompletableFuture<Long> deleted(KeyRange range) {
     Delete delete = new Delete(namespace.inside(range));
     return calls
         .call(
-            KVGrpc.getDeleteRangeMethod(),
-            ClientMessages.delete(delete),
-            Repeat.NEVER,
-            onClose,
-            null)
+            KVGrpc.getDeleteRangeMethod(), ClientMessages.delete(delete), Repeat.NEVER, lane, null)
         .thenApply(a -> a.answer().getDeleted());
   }
 
@@ -91,7 +122,7 @@ public final class GrpcKeyValue implements KeyValue {
             KVGrpc.getTxnMethod(),
             ClientMessages.txn(namespace.inside(txn)),
             txn.isRepeatable() ? Repeat.SAFE : Repeat.NEVER,
-            onClose,
+            lane,
             null)
         .thenApply(a -> namespace.outside(ClientMessages.result(a.answer())));
   }
@@ -124,6 +155,16 @@ public final class GrpcKeyValue implements KeyValue {
   @Override
   public long put(Bytes key, Bytes value, long leaseId) {
     return CallFutures.await(written(key, value, leaseId));
+  }
+
+  @Override
+  public CompletableFuture<Long> putAsync(Bytes key, Bytes value, Duration ttl) {
+    return CallFutures.on(callbacks, written(key, value, ttl));
+  }
+
+  @Override
+  public long put(Bytes key, Bytes value, Duration ttl) {
+    return CallFutures.await(written(key, value, ttl));
   }
 
   @Override

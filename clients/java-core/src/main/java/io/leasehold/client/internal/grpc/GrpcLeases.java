@@ -19,6 +19,7 @@ import io.leasehold.client.Leases;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.grpc.Calls.Answered;
+import io.leasehold.client.internal.grpc.Calls.Lane;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.keepalive.KeptLeases;
@@ -55,17 +56,17 @@ public final class GrpcLeases implements Leases {
   }
 
   private CompletableFuture<GrantedLease> granted(Duration ttl, long id, Repeat repeat) {
-    return granted(ttl, id, repeat, calls.holder);
+    return granted(ttl, id, repeat, Lane.QUEUED, calls.holder);
   }
 
   private CompletableFuture<GrantedLease> granted(
-      Duration ttl, long id, Repeat repeat, HolderHeaders holder) {
+      Duration ttl, long id, Repeat repeat, Lane lane, HolderHeaders holder) {
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder().setTTL(secondsUp(ttl)).setID(id).build();
     return new Attempts<>(
             calls, LeaseGrpc.getLeaseGrantMethod(), request, repeat, null, Failures::exception)
         .describedAs(holder)
-        .start(Calls.OnClose.FAIL)
+        .start(lane)
         .thenApply(a -> granted(a.answer().getID(), a.answer().getTTL(), a.sentNanos(), rule));
   }
 
@@ -88,14 +89,13 @@ public final class GrpcLeases implements Leases {
     return id;
   }
 
-  /** Returns a direct future. */
-  public CompletableFuture<GrantedLease> granted(Duration ttl) {
-    return granted(ttl, 0, Repeat.SAFE);
+  private CompletableFuture<GrantedLease> granted(Duration ttl, Lane lane) {
+    return granted(ttl, 0, Repeat.SAFE, lane, calls.holder);
   }
 
   /** Implements {@link #grantFromReserve}; a direct future. */
   public CompletableFuture<GrantedLease> grantedFromReserve(Duration ttl) {
-    return granted(ttl, 0, Repeat.SAFE, calls.holder.withReserve());
+    return granted(ttl, 0, Repeat.SAFE, Lane.IMMEDIATE, calls.holder.withReserve());
   }
 
   @Override
@@ -110,12 +110,21 @@ public final class GrpcLeases implements Leases {
    * only if that fails.
    */
   public CompletableFuture<GrantedLease> grantedToKeep(Duration ttl) {
-    return granted(ttl)
+    return grantedToKeep(ttl, Lane.QUEUED);
+  }
+
+  /** As {@link #grantedToKeep(Duration)}, for a lock, which waits behind no other calls. */
+  public CompletableFuture<GrantedLease> grantedForLock(Duration ttl) {
+    return grantedToKeep(ttl, Lane.IMMEDIATE);
+  }
+
+  private CompletableFuture<GrantedLease> grantedToKeep(Duration ttl, Lane lane) {
+    return granted(ttl, lane)
         .thenCompose(
             first -> {
               long leftNanos = first.validUntilNanos() - calls.platform.clock().nanoTime();
               return leftNanos < DeadlineRule.ttlNanos(first.ttl().toSeconds()) / 3 * 2
-                  ? granted(ttl).exceptionally(failure -> first)
+                  ? granted(ttl, Lane.IMMEDIATE).exceptionally(failure -> first)
                   : CompletableFuture.completedFuture(first);
             });
   }
@@ -149,7 +158,7 @@ public final class GrpcLeases implements Leases {
             LeaseGrpc.getLeaseRevokeMethod(),
             request,
             Repeat.SAFE,
-            Calls.OnClose.CONTINUE,
+            Lane.UNTIL_DISCONNECT,
             LeaseRevokeResponse.getDefaultInstance())
         .thenAccept(answer -> revoked.accept(id));
   }
@@ -168,16 +177,16 @@ public final class GrpcLeases implements Leases {
    * Returns a lease's keys in the client's namespace, none if it does not exist; a direct future.
    */
   public CompletableFuture<List<Bytes>> attachedKeys(long id) {
-    return status(id, true)
+    return status(id, true, Lane.IMMEDIATE)
         .thenApply(status -> namespace.outside(status.map(one -> one.keys()).orElse(List.of())));
   }
 
   private CompletableFuture<Optional<io.leasehold.client.LeaseStatus>> status(
-      long id, boolean withKeys) {
+      long id, boolean withKeys, Lane lane) {
     LeaseTimeToLiveRequest request =
         LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(withKeys).build();
     return calls
-        .call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, Repeat.READ)
+        .call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, Repeat.READ, lane, null)
         .thenApply(answered -> status(answered.answer()));
   }
 
@@ -197,12 +206,12 @@ public final class GrpcLeases implements Leases {
   @Override
   public CompletableFuture<Optional<io.leasehold.client.LeaseStatus>> timeToLiveAsync(
       long id, boolean withKeys) {
-    return CallFutures.on(callbacks, status(id, withKeys));
+    return CallFutures.on(callbacks, status(id, withKeys, Lane.QUEUED));
   }
 
   @Override
   public Optional<io.leasehold.client.LeaseStatus> timeToLive(long id, boolean withKeys) {
-    return CallFutures.await(status(id, withKeys));
+    return CallFutures.await(status(id, withKeys, Lane.QUEUED));
   }
 
   private CompletableFuture<List<Long>> listed() {
@@ -225,7 +234,7 @@ public final class GrpcLeases implements Leases {
   private CompletableFuture<GrantedLease> renewed(long id) {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
     return calls
-        .call(LeaseGrpc.getLeaseKeepAliveMethod(), request, Repeat.SAFE)
+        .call(LeaseGrpc.getLeaseKeepAliveMethod(), request, Repeat.SAFE, Lane.IMMEDIATE, null)
         .thenApply(answered -> renewed(id, answered.answer().getTTL(), answered));
   }
 

@@ -23,7 +23,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link Watch} over gRPC, with one stream per watch. Any thread. */
+/**
+ * Implements {@link Watch} over gRPC. Each watch of a user has its own stream, so that a slow
+ * listener delays no other. Any thread.
+ */
 public final class GrpcWatch implements Watch {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcWatch.class);
 
@@ -42,7 +45,7 @@ public final class GrpcWatch implements Watch {
   @Override
   public Watcher watch(KeyRange range, long fromRevision, WatchListener listener) {
     UsersWatch watch = new UsersWatch(range, listener);
-    Watcher watcher = open(range, transport.incarnations().moves(), fromRevision, watch);
+    Watcher watcher = open(range, transport.incarnations().moves(), fromRevision, watch, false);
     // Otherwise the caller's next write could precede the start of the watch.
     if (fromRevision == 0 && !Waits.await(watch.begun, transport.requestTimeout)) {
       LOG.warn("no member has created the watch yet: changes until then are not reported");
@@ -57,10 +60,24 @@ public final class GrpcWatch implements Watch {
       long fromRevision,
       WatchObserver observer,
       Executor executor) {
-    return open(range, incarnation, fromRevision, new OwnWatch(observer, executor));
+    return open(range, incarnation, fromRevision, new OwnWatch(observer, executor), false);
   }
 
-  private Watcher open(KeyRange range, long incarnation, long fromRevision, Delivery delivery) {
+  /**
+   * Starts a watch like {@link #watch(KeyRange, long, long, WatchObserver, Executor)}, which costs
+   * nothing while it is idle. The observer runs on the owner thread, and must not block.
+   */
+  public Watcher watchOnSharedStream(
+      KeyRange range, long incarnation, long fromRevision, WatchObserver observer) {
+    return open(range, incarnation, fromRevision, new OwnWatch(observer, Runnable::run), true);
+  }
+
+  private Watcher open(
+      KeyRange range,
+      long incarnation,
+      long fromRevision,
+      Delivery delivery,
+      boolean sharesStream) {
     if (isClosed) {
       delivery.closed();
       return () -> {};
@@ -72,7 +89,7 @@ public final class GrpcWatch implements Watch {
             .setRangeEnd(ClientMessages.bytes(stored.end()))
             .setStartRevision(fromRevision)
             .build();
-    ResumedWatch watch = new ResumedWatch(transport, request, incarnation, delivery);
+    ResumedWatch watch = new ResumedWatch(transport, request, incarnation, delivery, sharesStream);
     if (isClosed) {
       delivery.closed();
     }

@@ -64,11 +64,7 @@ final class NettyNetwork implements Network {
       String name, ClientThreads threads, @Nullable SSLContext tls, Duration connectTimeout) {
     this.tls = tls;
     this.connectTimeout = connectTimeout;
-    if (NettyNetwork.class.getPackageName().contains(".shaded.")) {
-      // lease-client has no native code, and a property of its own. Elsewhere this name is that of
-      // the application's Netty.
-      System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
-    }
+    ShadedNetty.configure();
     lookups = CallbackThreads.unbounded(name + "-lookup", threads);
     ThreadFactory factory =
         task -> threads.adopt(new FastThreadLocalThread(task, name + "-network"));

@@ -49,8 +49,13 @@ public final class Transport {
   final HolderHeaders holder;
   final OutageLog outage = new OutageLog();
   final Set<ResumedWatch> watches = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  /** Confined to the owner thread, as is {@link #sharedWatchStream}. */
+  final Set<WatchStream> watchStreams = new LinkedHashSet<>();
+
   private final IncarnationTracker incarnations;
   private final Calls calls;
+  private @Nullable WatchStream sharedWatchStream;
 
   public Transport(Platform platform, Settings settings, HolderHeaders holder) {
     this.platform = platform;
@@ -63,8 +68,17 @@ public final class Transport {
         left ->
             platform
                 .owner()
-                .execute(() -> List.copyOf(watches).forEach(watch -> watch.leave(left))));
-    incarnations.addListener(() -> List.copyOf(watches).forEach(ResumedWatch::incarnationChanged));
+                .execute(() -> List.copyOf(watchStreams).forEach(stream -> stream.leave(left))));
+    incarnations.addListener(
+        () -> List.copyOf(watchStreams).forEach(WatchStream::incarnationChanged));
+  }
+
+  /** Returns the stream that the watches of kept keys share. */
+  WatchStream sharedWatchStream() {
+    if (sharedWatchStream == null || sharedWatchStream.isEmpty()) {
+      sharedWatchStream = new WatchStream(this);
+    }
+    return sharedWatchStream;
   }
 
   public Calls calls() {

@@ -35,9 +35,9 @@ final class WatchProbes {
         .build();
   }
 
-  /** Returns whether a message on the stream of a created watch answers a probe. */
-  static boolean isResponse(WatchResponse message) {
-    return message.getWatchId() == NO_WATCHER || (message.getCreated() && message.getCanceled());
+  /** Returns whether a message answers {@link #PROGRESS}. */
+  static boolean isProgress(WatchResponse message) {
+    return message.getWatchId() == NO_WATCHER && !message.getCreated();
   }
 
   /** Returns options that set a flag when bytes arrive. A probe's response waits behind them. */

@@ -63,6 +63,9 @@ public final class GuardedWork {
   /** Passes a stop on to the waits and the work inside this. */
   final Set<Runnable> stopListeners = ConcurrentHashMap.newKeySet();
 
+  /** The thread of blocking work, or of the function that is starting asynchronous work. */
+  private volatile @Nullable Thread worker = Thread.currentThread();
+
   private volatile @Nullable Stop stop;
   private volatile boolean hasEndedItsHold;
   private volatile boolean wasInterruptedFromOutside;
@@ -137,20 +140,23 @@ public final class GuardedWork {
   public static <T> CompletableFuture<T> start(
       HeldKey held, EnclosingWork enclosing, Supplier<? extends CompletionStage<T>> task) {
     GuardedWork work = new GuardedWork(held, Kind.OWNS_HOLD, enclosing, null);
-    return CompletableFuture.runAsync(work::begin, Runnable::run)
-        .<T>thenCompose(
-            begun ->
-                Objects.requireNonNull(task.get(), "the work returned null instead of a stage"))
-        .handle(
-            (result, wrapped) -> {
-              Throwable failure = wrapped == null ? null : CallFutures.unwrapped(wrapped);
-              LeaseLostException loss = work.lossInsteadOf(failure);
-              work.end();
-              if (loss != null || failure != null) {
-                throw new CompletionException(loss == null ? failure : loss);
-              }
-              return result;
-            });
+    CompletableFuture<T> stage =
+        CompletableFuture.runAsync(work::begin, Runnable::run)
+            .thenCompose(
+                begun ->
+                    Objects.requireNonNull(
+                        task.get(), "the work returned null instead of a stage"));
+    work.worker = null;
+    return stage.handle(
+        (result, wrapped) -> {
+          Throwable failure = wrapped == null ? null : CallFutures.unwrapped(wrapped);
+          LeaseLostException loss = work.lossInsteadOf(failure);
+          work.end();
+          if (loss != null || failure != null) {
+            throw new CompletionException(loss == null ? failure : loss);
+          }
+          return result;
+        });
   }
 
   /** Returns what work has thrown, apart from the signs of its stop; null for nothing. */
@@ -168,7 +174,7 @@ public final class GuardedWork {
 
   private void begin() {
     held.stops().add(this);
-    held.addWork(ended, thread -> scope != null && scope.thread.equals(thread));
+    held.addWork(ended, thread -> thread.equals(worker));
     if (kind == Kind.OWNS_HOLD) {
       enclosing.onStop(ended, held.stops()::completeSignals);
     }
@@ -189,14 +195,11 @@ public final class GuardedWork {
   }
 
   void stop(Stop reason) {
-    if (scope == null) {
-      // Asynchronous work learns of the stop from its hold.
-      return;
-    }
     if (isOnThisThread() && reason != Stop.LEADERSHIP_CLOSED) {
       // Work that releases its own key, or finds the risk itself, needs no interrupt.
       hasEndedItsHold = reason == Stop.ENDED;
-    } else {
+    } else if (scope != null) {
+      // Asynchronous work learns of the stop from its hold instead.
       scope.stop(held, reason);
       stopListeners.forEach(Runnable::run);
     }
@@ -231,7 +234,7 @@ public final class GuardedWork {
   }
 
   private boolean isOnThisThread() {
-    return scope != null && scope.thread.equals(Thread.currentThread());
+    return Thread.currentThread().equals(worker);
   }
 
   boolean wasAtRisk() {

@@ -87,7 +87,7 @@ public final class HeldKey {
         new HeldKeyMonitor(
             this,
             ticket,
-            new QueueReader(context.keys(), lock.queue(), entry.key, token),
+            new QueueReader(context.keys().forLocks(), lock.queue(), entry.key, token),
             incarnation);
   }
 
@@ -486,6 +486,7 @@ public final class HeldKey {
             last ->
                 context
                     .keys()
+                    .forLocks()
                     .committed(
                         Txn.when(Condition.createdAt(entry.key, token))
                             .then(new Put(entry.key, lock.value(), last.id()))

@@ -34,7 +34,7 @@ public record LeaseSource(
         () ->
             leasing
                 .leases()
-                .grantedToKeep(ttl)
+                .grantedForLock(ttl)
                 .thenApply(lease -> OwnedLease.ofOneLock(leasing, lease)),
         true);
   }

@@ -90,6 +90,7 @@ final class Recipe implements LockProtocol.Ticket {
     var unused =
         cluster
             .keys()
+            .forLocks()
             .committed(txn.repeatable())
             .whenComplete(
                 (result, failure) -> {
@@ -139,7 +140,7 @@ final class Recipe implements LockProtocol.Ticket {
     if (isForgotten) {
       return;
     }
-    QueueReader reader = new QueueReader(cluster.keys(), queue, request.key(), token);
+    QueueReader reader = new QueueReader(cluster.keys().forLocks(), queue, request.key(), token);
     whenRead(
         reader.ahead(),
         ahead -> {

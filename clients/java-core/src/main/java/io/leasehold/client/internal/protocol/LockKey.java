@@ -4,9 +4,11 @@ import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyEntry;
 import io.leasehold.client.internal.protocol.WaitQueue.Mode;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Describes a key that holds or awaits a lock. The members and the other clients tell such keys
@@ -55,6 +57,21 @@ public record LockKey(KeyEntry entry, Mode mode, boolean isInDoubt) {
       return Optional.empty();
     }
     return namesLease ? Optional.of(new LockKey(entry, mode, false)) : ifMoved(entry, mode, id);
+  }
+
+  /**
+   * Returns the name of the lock that a key competes for; empty if there is none. A key such as
+   * {@code orders/read/4d-1} counts as a reader of {@code orders}, not as a permit of {@code
+   * orders/read}.
+   */
+  public static Optional<Bytes> nameOf(KeyEntry entry) {
+    String key = latin1(entry.key());
+    int lastSlash = key.lastIndexOf('/');
+    return IntStream.of(key.lastIndexOf('/', lastSlash - 1), lastSlash)
+        .filter(end -> end >= 0)
+        .mapToObj(end -> Bytes.copyOf(Arrays.copyOf(entry.key().toArray(), end)))
+        .filter(name -> of(name, entry).isPresent())
+        .findFirst();
   }
 
   /** A lock's key may have been moved to another lease, by closeNotBefore or a resumed election. */

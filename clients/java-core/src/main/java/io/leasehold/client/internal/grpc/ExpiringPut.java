@@ -1,0 +1,140 @@
+package io.leasehold.client.internal.grpc;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.grpc.MethodDescriptor;
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
+import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
+import io.leasehold.api.etcdserverpb.PutRequest;
+import io.leasehold.api.etcdserverpb.PutResponse;
+import io.leasehold.client.internal.grpc.Calls.Lane;
+import io.leasehold.client.internal.grpc.Calls.Repeat;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a key on a new lease that is never renewed, and revokes the lease of the key's previous
+ * such write. Serves one call, on any thread.
+ *
+ * <p>The upper half of the lease's ID is a hash of the key. All clients thus recognize a lease that
+ * was granted for this key alone, and never revoke a lease that the user has attached.
+ */
+public final class ExpiringPut {
+  /** A lease is replaced if its ID is taken, or if it expires before the put arrives. */
+  private static final int LEASES_MAX = 3;
+
+  private static final long HASH_BITS = 0x3fff_ffffL;
+  private static final long HASH_MARK = 0x4000_0000L;
+  private static final long RANDOM_BITS = 0xffff_ffffL;
+
+  private final Calls calls;
+  private final PutRequest put;
+  private final long ttlSeconds;
+  private final long keyHash;
+  private final LongSupplier random;
+  private final Function<CallFailure, RuntimeException> exception;
+
+  /** The failure of the latest grant or put; null if the client itself has ended that call. */
+  private final AtomicReference<@Nullable CallFailure> lastFailure = new AtomicReference<>();
+
+  /**
+   * @param put has the full key, and no lease
+   * @throws IllegalArgumentException if the TTL is not positive
+   */
+  public ExpiringPut(
+      Calls calls,
+      PutRequest put,
+      Duration ttl,
+      LongSupplier random,
+      Function<CallFailure, RuntimeException> exception) {
+    this.calls = calls;
+    this.put = put;
+    this.ttlSeconds = GrpcLeases.secondsUp(ttl);
+    this.random = random;
+    this.exception = exception;
+    CRC32 checksum = new CRC32();
+    checksum.update(put.getKey().asReadOnlyByteBuffer());
+    this.keyHash = (checksum.getValue() & HASH_BITS) | HASH_MARK;
+  }
+
+  /**
+   * Returns a direct future of the response, which has the previous entry if the put asks for it.
+   */
+  public CompletableFuture<PutResponse> start() {
+    return write(Lane.QUEUED, LEASES_MAX)
+        .thenCompose(
+            response ->
+                revokeIfUnused(response.getPrevKv().getLease())
+                    .thenApply(
+                        done ->
+                            put.getPrevKv()
+                                ? response
+                                : response.toBuilder().clearPrevKv().build()));
+  }
+
+  /** Only the first request waits for its turn, since the TTL runs from the grant on. */
+  private CompletableFuture<PutResponse> write(Lane lane, int leasesLeft) {
+    long leaseId = (keyHash << Integer.SIZE) | (random.getAsLong() & RANDOM_BITS);
+    LeaseGrantRequest grant =
+        LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds).build();
+    PutRequest leased = put.toBuilder().setLease(leaseId).setPrevKv(true).build();
+    // A lost grant leaves no doubt about the key, so it is repeated and reported like a read.
+    return send(LeaseGrpc.getLeaseGrantMethod(), grant, Repeat.READ, lane)
+        .thenCompose(granted -> send(KVGrpc.getPutMethod(), leased, Repeat.NEVER, Lane.IMMEDIATE))
+        .exceptionallyCompose(failure -> recover(failure, leaseId, leasesLeft - 1));
+  }
+
+  private CompletableFuture<PutResponse> recover(Throwable thrown, long leaseId, int leasesLeft) {
+    CallFailure failure = lastFailure.getAndSet(null);
+    if (failure == null || failure.kind() != CallFailure.Kind.REFUSED) {
+      return failedFuture(thrown);
+    }
+    boolean needsNewLease =
+        Failures.isLeaseNotFound(failure.status()) || Failures.isLeaseIdTaken(failure.status());
+    return revokeIfUnused(leaseId)
+        .thenCompose(
+            done ->
+                needsNewLease && leasesLeft > 0
+                    ? write(Lane.IMMEDIATE, leasesLeft)
+                    : failedFuture(thrown));
+  }
+
+  /** Never fails, because a lease that stays ends with its TTL. */
+  private CompletableFuture<?> revokeIfUnused(long leaseId) {
+    if (leaseId >>> Integer.SIZE != keyHash) {
+      return completedFuture(null);
+    }
+    LeaseTimeToLiveRequest query =
+        LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(true).build();
+    LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(leaseId).build();
+    return calls
+        .send(LeaseGrpc.getLeaseTimeToLiveMethod(), query, Repeat.READ, exception)
+        .thenCompose(
+            lease ->
+                lease.getTTL() >= 0 && lease.getKeysCount() == 0
+                    ? calls.send(LeaseGrpc.getLeaseRevokeMethod(), revoke, Repeat.SAFE, exception)
+                    : completedFuture(null))
+        .handle((revoked, failure) -> true);
+  }
+
+  private <Q, A> CompletableFuture<A> send(
+      MethodDescriptor<Q, A> method, Q request, Repeat repeat, Lane lane) {
+    Function<CallFailure, RuntimeException> recorded =
+        failure -> {
+          lastFailure.set(failure);
+          return exception.apply(failure);
+        };
+    return new Attempts<>(calls, method, request, repeat, null, recorded)
+        .start(lane)
+        .thenApply(Calls.Answered::answer);
+  }
+}
