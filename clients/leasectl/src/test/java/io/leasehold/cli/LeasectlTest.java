@@ -87,6 +87,13 @@ final class LeasectlTest {
         "put a x --lease=zz",
         128,
         "invalid lease ID \"zz\": expected a hexadecimal ID, as printed by lease list");
+    for (String flag : List.of("--lease=4d", "--ignore-lease")) {
+      assertFails(
+          "put a x --ttl=1m " + flag,
+          128,
+          "--ttl gives the key a lease of its own, so it cannot be used with --lease or --ignore-lease");
+    }
+    assertFails("put a x --ttl=0", 128, "--ttl must be greater than zero");
     assertFails("put", 128, "put command needs 1 argument and input from stdin or 2 arguments");
     assertFails("put a", 128, "put command needs 1 argument and input from stdin or 2 arguments");
     assertFails(

@@ -6,18 +6,22 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.leasehold.api.etcdserverpb.PutRequest;
+import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.api.incarnation.ClusterIncarnation;
 import io.leasehold.api.incarnation.IncarnationReport;
 import io.leasehold.api.incarnation.IncarnationSurvey;
 import io.leasehold.client.internal.grpc.CallFailure;
 import io.leasehold.client.internal.grpc.Calls;
 import io.leasehold.client.internal.grpc.Endpoint;
+import io.leasehold.client.internal.grpc.ExpiringPut;
 import io.leasehold.client.internal.grpc.Failures;
 import io.leasehold.client.internal.grpc.Headers;
 import io.leasehold.client.internal.grpc.HolderHeaders;
 import io.leasehold.client.internal.grpc.IncarnationProbe;
 import io.leasehold.client.internal.grpc.Platform;
 import io.leasehold.client.internal.grpc.Transport;
+import io.leasehold.client.internal.time.SecureLeaseIds;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -65,6 +69,17 @@ public final class FailoverClient implements AutoCloseable {
       throws InterruptedException {
     Calls.Repeat how = repeat == Repeat.SAFE ? Calls.Repeat.READ : Calls.Repeat.NEVER;
     return await(transport.calls().send(method, request, how, this::exception));
+  }
+
+  /**
+   * Writes a key that expires after a TTL, as the client libraries do.
+   *
+   * @throws WireException as {@link #call} does
+   */
+  public PutResponse put(PutRequest request, Duration ttl) throws InterruptedException {
+    return await(
+        new ExpiringPut(transport.calls(), request, ttl, new SecureLeaseIds(), this::exception)
+            .start());
   }
 
   private WireException exception(CallFailure failure) {
