@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -130,6 +131,17 @@ class ConformanceIT {
     Read all = Read.of(KeyRange.prefix(Bytes.of(lock + "/")));
     Conditions.await(
         count + " keys of " + lock, SOON, () -> reader.keys().read(all).count() == count);
+  }
+
+  @Nested
+  final class Keys extends KeyScenarios {
+    Keys() {
+      super(
+          observer,
+          route.endpoints(),
+          pairs.stream().map(Pair::client).toList(),
+          pairs.stream().map(Pair::rival).toList());
+    }
   }
 
   @Test

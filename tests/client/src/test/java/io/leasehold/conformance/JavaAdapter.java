@@ -2,6 +2,7 @@ package io.leasehold.conformance;
 
 import io.leasehold.client.HandOver;
 import io.leasehold.client.HandOverRequest;
+import io.leasehold.client.HeldLock;
 import io.leasehold.client.HeldTask;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeadOptions;
@@ -9,6 +10,7 @@ import io.leasehold.client.Leader;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LockHolder;
 import io.leasehold.client.LockOptions;
 import io.leasehold.client.NamedRun;
 import io.leasehold.client.Priority;
@@ -51,6 +53,7 @@ public final class JavaAdapter {
   private final Map<String, ServiceView> services = new HashMap<>();
   private final Map<String, LeaderWork> leading = new HashMap<>();
   private final JavaSqlAdapter sql = new JavaSqlAdapter(this);
+  private final JavaKeysAdapter keys = new JavaKeysAdapter(client);
   private CompletableFuture<String> outcome;
   private CompletableFuture<String> run;
   private ScriptInterpreter script;
@@ -132,6 +135,23 @@ public final class JavaAdapter {
       case "connect", "sql", "fence", "begin", "end" -> {
         return sql.answer(words);
       }
+      case "put-for",
+          "put-if-missing",
+          "read",
+          "put-if-unchanged",
+          "delete-if-unchanged",
+          "keep",
+          "update" -> {
+        return keys.answer(words);
+      }
+      case "held" -> {
+        return client.heldLocks(name).stream()
+            .map(JavaAdapter::describe)
+            .collect(Collectors.joining("; "));
+      }
+      case "break" -> {
+        return client.breakLock(name) ? "broken" : "free";
+      }
       case "lead" ->
           leading.put(name, new LeaderWork(client, name, seconds(words[2]), Path.of(words[3])));
       case "end-work" -> leading.get(name).order.set(words[2]);
@@ -165,6 +185,16 @@ public final class JavaAdapter {
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     }
     return "ok";
+  }
+
+  private static String describe(HeldLock lock) {
+    return "%s holders=%s waiters=%s permits=%s"
+        .formatted(
+            lock.name(), names(lock.holders()), names(lock.waiters()), names(lock.permits()));
+  }
+
+  private static String names(List<LockHolder> holders) {
+    return holders.stream().map(LockHolder::name).collect(Collectors.joining(","));
   }
 
   private void transfer(String from, String to, int amount) throws InterruptedException {
@@ -209,7 +239,7 @@ public final class JavaAdapter {
     return holds.get(name).get().orElseThrow();
   }
 
-  private static Duration seconds(String word) {
+  static Duration seconds(String word) {
     return Duration.ofMillis(Math.round(Double.parseDouble(word) * 1000));
   }
 
