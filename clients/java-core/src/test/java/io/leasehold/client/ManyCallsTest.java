@@ -3,6 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.SimulatedCluster.Way;
 import io.leasehold.client.sim.Request.Kind;
@@ -22,8 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests against a fake cluster how a burst of calls waits in the client's queue. */
 @Timeout(60)
 final class ManyCallsTest {
-  private static final int IN_FLIGHT_MAX = 256;
-  private static final int BURST = 2_000;
+  private static final int WINDOW = 32;
+  private static final int BURST = 300;
   private static final Duration TTL = Duration.ofSeconds(30);
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
@@ -54,10 +55,18 @@ final class ManyCallsTest {
         Map.of(
             Kind.COMMIT, this::put, Kind.READ, this::get, Kind.GRANT, i -> leases.grantAsync(TTL));
     List<CompletableFuture<?>> calls = start(BURST, kinds.get(kind));
-    assertThat(cluster.asked(kind)).isEqualTo(IN_FLIGHT_MAX);
+    assertThat(cluster.asked(kind)).isEqualTo(WINDOW);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.multipliedBy(2));
     assertThat(calls).extracting(ManyCallsTest::failure).containsOnlyNulls();
     assertThat(cluster.asked(kind)).as("one request for each call").isEqualTo(BURST);
+  }
+
+  @Test
+  void theWindowDoublesUpToItsLimitWhileAnswersAreFast() {
+    cluster.network.latency = Duration.ofSeconds(1);
+    List<CompletableFuture<?>> unused = start(1_000, this::get);
+    cluster.pass(Duration.ofMillis(4_500));
+    assertThat(cluster.asked(Kind.READ)).isEqualTo(32 + 64 + 128 + 256 + 256);
   }
 
   @Test
@@ -67,7 +76,7 @@ final class ManyCallsTest {
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(calls).allMatch(CompletableFuture::isDone);
     int sent = cluster.asked(Kind.COMMIT);
-    assertThat(sent).isLessThanOrEqualTo(4 * IN_FLIGHT_MAX);
+    assertThat(sent).isLessThanOrEqualTo(4 * WINDOW);
     assertThat(calls.subList(0, sent))
         .allMatch(call -> failure(call) instanceof OutcomeUnknownException);
     assertThat(calls.subList(sent, BURST))
@@ -77,7 +86,7 @@ final class ManyCallsTest {
   @Test
   void writesToAFrozenMemberDoNotBlockTheQueueUntilTheirTimeout() {
     cluster.always(Kind.COMMIT, request -> {});
-    List<CompletableFuture<?>> unused = start(IN_FLIGHT_MAX, this::put);
+    List<CompletableFuture<?>> unused = start(WINDOW, this::put);
     CompletableFuture<?> read = get(0);
     cluster.pass(Duration.ofSeconds(3));
     assertThat(read).isCompleted();
@@ -86,12 +95,12 @@ final class ManyCallsTest {
   @Test
   void aSlowMemberThatStillAnswersGetsNoFurtherCalls() {
     cluster.network.latency = Duration.ofSeconds(2);
-    cluster.script(Kind.COMMIT).addAll(Collections.nCopies(IN_FLIGHT_MAX - 1, request -> {}));
+    cluster.script(Kind.COMMIT).addAll(Collections.nCopies(WINDOW - 1, request -> {}));
     List<CompletableFuture<?>> unused = start(BURST, this::put);
     cluster.pass(Duration.ofSeconds(5));
     assertThat(cluster.asked(Kind.COMMIT))
         .as("one more for each answer")
-        .isEqualTo(IN_FLIGHT_MAX + 2);
+        .isEqualTo(WINDOW + 2);
   }
 
   @Test
@@ -107,7 +116,7 @@ final class ManyCallsTest {
     cluster.fallSilent();
     Read read = Read.of(KeyRange.of("k"));
     List<CompletableFuture<?>> calls =
-        start(IN_FLIGHT_MAX + 100_000, i -> cluster.context.keys().found(read));
+        start(WINDOW + 100_000, i -> cluster.context.keys().found(read));
     assertThat(calls).noneMatch(CompletableFuture::isDone);
     assertThatThrownBy(() -> keys.put("k", "v"))
         .isInstanceOf(RefusedException.class)
@@ -121,7 +130,7 @@ final class ManyCallsTest {
     List<CompletableFuture<?>> calls = start(BURST, i -> cluster.context.keys().found(read));
     cluster.client.close();
     assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
-    assertThat(cluster.asked(Kind.READ)).isEqualTo(IN_FLIGHT_MAX);
+    assertThat(cluster.asked(Kind.READ)).isEqualTo(WINDOW);
   }
 
   @ParameterizedTest
@@ -129,7 +138,13 @@ final class ManyCallsTest {
   void locksReleasesAndRenewalsDoNotWaitBehindOtherCalls(Way way) throws InterruptedException {
     cluster.network.hasLockService = way == Way.SERVICE;
     Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
-    cluster.script(Kind.READ).addAll(Collections.nCopies(IN_FLIGHT_MAX, request -> {}));
+    cluster.always(
+        Kind.READ,
+        request -> {
+          if (!((RangeRequest) request.message()).getKey().toStringUtf8().startsWith("k/")) {
+            request.serve();
+          }
+        });
     List<CompletableFuture<?>> calls = start(BURST, this::get);
 
     Hold hold = LeasedLocks.take(cluster.context, "l", TTL, TTL).orElseThrow();

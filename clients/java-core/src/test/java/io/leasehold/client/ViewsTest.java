@@ -188,7 +188,8 @@ final class ViewsTest {
         KeyCache.start(cluster.context.observableKeys(), Bytes.of("services/"), all -> {});
     List<ServiceInstance> before = view.instances();
     assertThat(view.instances()).isSameAs(before);
-    assertThat(cache.entries()).isSameAs(cache.entries());
+    List<KeyEntry> entries = cache.entries();
+    assertThat(cache.entries()).isSameAs(entries);
     assertThatThrownBy(before::clear).isInstanceOf(UnsupportedOperationException.class);
 
     cluster.member.put("services/web/2", "b");

@@ -20,12 +20,18 @@ import org.jspecify.annotations.Nullable;
  * needs no timer, because the calls ahead of it time out first.
  */
 final class CallQueue {
-  static final int IN_FLIGHT_MAX = 256;
+  /** The window begins small, since a cold member may take longer than a timeout for a full one. */
+  private static final int WINDOW_MIN = 32;
+
+  private static final int WINDOW_MAX = 256;
+
+  /** Each faster answer widens the window by one call, and each other end of a call narrows it. */
+  private static final long FAST_NANOS = Attempts.ATTEMPT_MAX.toNanos() / 2;
 
   /** Fits the memory for requests on a member's smallest heap. One larger request is sent alone. */
-  static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
+  private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
 
-  static final int WAITING_MAX = 100_000;
+  private static final int WAITING_MAX = 100_000;
 
   /**
    * A call with less than this fraction of its timeout left fails unsent. If it were sent to a
@@ -50,6 +56,7 @@ final class CallQueue {
   /** The oldest first. */
   private final Set<Entry> inFlight = new LinkedHashSet<>();
 
+  private int window = WINDOW_MIN;
   private long inFlightBytes;
   private long answeredNanos;
   private boolean isSending;
@@ -106,7 +113,7 @@ final class CallQueue {
 
   private boolean hasRoomFor(Entry entry) {
     return inFlight.isEmpty()
-        || (inFlight.size() < IN_FLIGHT_MAX && inFlightBytes + entry.bytes <= IN_FLIGHT_BYTES_MAX);
+        || (inFlight.size() < window && inFlightBytes + entry.bytes <= IN_FLIGHT_BYTES_MAX);
   }
 
   private void admit(Entry entry, long now) {
@@ -157,9 +164,14 @@ final class CallQueue {
 
   private void ended(Entry entry, @Nullable Throwable failure) {
     synchronized (this) {
-      if (failure == null || CallFutures.unwrapped(failure) instanceof RefusedException) {
-        answeredNanos = platform.clock().nanoTime();
+      long now = platform.clock().nanoTime();
+      boolean isAnswered =
+          failure == null || CallFutures.unwrapped(failure) instanceof RefusedException;
+      if (isAnswered) {
+        answeredNanos = now;
       }
+      boolean isFast = isAnswered && now - entry.sentNanos < FAST_NANOS;
+      window = isFast ? Math.min(WINDOW_MAX, window + 1) : Math.max(WINDOW_MIN, window - 1);
       release(entry);
     }
     sendWaiting();
