@@ -98,9 +98,7 @@ final class ManyCallsTest {
     cluster.script(Kind.COMMIT).addAll(Collections.nCopies(WINDOW - 1, request -> {}));
     List<CompletableFuture<?>> unused = start(BURST, this::put);
     cluster.pass(Duration.ofSeconds(5));
-    assertThat(cluster.asked(Kind.COMMIT))
-        .as("one more for each answer")
-        .isEqualTo(WINDOW + 2);
+    assertThat(cluster.asked(Kind.COMMIT)).as("one more for each answer").isEqualTo(WINDOW + 2);
   }
 
   @Test

@@ -77,7 +77,7 @@ public final class ResumedWatch {
   private void start(boolean sharesStream) {
     // Closing the client may have ended this already.
     if (transport.watches.contains(this)) {
-      stream = sharesStream ? transport.sharedWatchStream() : new WatchStream(transport);
+      stream = sharesStream ? transport.sharedWatchStream() : new WatchStream(transport, false);
       stream.add(this);
     }
   }

@@ -76,7 +76,7 @@ public final class Transport {
   /** Returns the stream that the watches of kept keys share. */
   WatchStream sharedWatchStream() {
     if (sharedWatchStream == null || sharedWatchStream.isEmpty()) {
-      sharedWatchStream = new WatchStream(this);
+      sharedWatchStream = new WatchStream(this, true);
     }
     return sharedWatchStream;
   }

@@ -32,7 +32,11 @@ final class WatchStream {
   /** A client with very many streams probes each less often. */
   private static final int PROBES_PER_TICK_MAX = 500;
 
+  /** Without it, each response would wait for two switches between threads. */
+  private static final int SHARED_READ_AHEAD = 128;
+
   private final Transport transport;
+  private final boolean isShared;
   private final Platform platform;
   private final SilenceLimit silence;
   private final SilentStreams silentStreams = new SilentStreams();
@@ -49,8 +53,10 @@ final class WatchStream {
   private long failingSinceNanos;
   private @Nullable Incoming incoming;
 
-  WatchStream(Transport transport) {
+  /** A shared stream reads ahead, since its sinks never make it wait. */
+  WatchStream(Transport transport, boolean isShared) {
     this.transport = transport;
+    this.isShared = isShared;
     this.platform = transport.platform;
     silence = new SilenceLimit(transport.requestTimeout);
     failingSinceNanos = platform.clock().nanoTime();
@@ -182,6 +188,9 @@ final class WatchStream {
       lastCause = Status.DEADLINE_EXCEEDED;
       from.isCreated = true;
       from.createdNanos = platform.clock().nanoTime();
+      if (isShared) {
+        from.call.request(SHARED_READ_AHEAD);
+      }
     }
     seenRevision = Math.max(seenRevision, revision);
     if (watches.contains(watch)) {
