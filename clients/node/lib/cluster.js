@@ -8,7 +8,8 @@ const { Members } = require("./members.js");
 const { os } = require("./node.js");
 const { INCARNATION } = require("./probes.js");
 const { parseEndpoint } = require("./settings.js");
-const { clock, keepProcess, sleep, Slots, within } = require("./time.js");
+const { clock, keepProcess, sleep, within } = require("./time.js");
+const { Backlog, Turns } = require("./turns.js");
 
 /**
  * @typedef {import("./http.js").Headers} Headers
@@ -25,7 +26,11 @@ const BATCH = "/leasehold/v1/locks/batch";
 
 const NO_STREAM = "no such Follow stream";
 
+// How many requests are open at a time: this many each for locks, for revokes, and for all other calls.
 const CALLS_MAX = 4;
+
+// For this long after an answer, a member is assumed to work.
+const JUST_ANSWERED_SECONDS = 0.25;
 
 const LABELS = "grpc-metadata-leasehold-labels";
 
@@ -50,10 +55,13 @@ function expectUnavailable(error) {
 }
 
 class Cluster {
-  /** A call takes one of the slots first. */
-  slots = new Slots(CALLS_MAX);
-  /** @type {Map<string, number>} how many open registrations each key has, with its namespace */
-  keptKeys = new Map();
+  backlog = new Backlog();
+  turns = new Turns(CALLS_MAX, () => this.giveUp());
+  /** The release of a lease waits behind no other call. */
+  revokes = new Turns(CALLS_MAX, () => this.giveUp());
+  /** @type {Set<string>} the keys of the open registrations, with their namespace and in base64 */
+  keptKeys = new Set();
+  #lastAnswer = { member: "", time: -Infinity };
   #logins;
   #streams;
   /** @type {Headers} */
@@ -65,7 +73,7 @@ class Cluster {
     this.members = new Members(settings);
     this.login = new Login(settings, this.members, (target, password) => this.#authenticate(target, password));
     const { connector } = this.members;
-    this.calls = new Pool(connector, CALLS_MAX);
+    this.calls = new Pool(connector, 3 * CALLS_MAX);
     this.renewals = new Pool(connector, 2);
     this.#logins = new Pool(connector, 1);
     this.#streams = new Pool(connector, 1);
@@ -106,14 +114,43 @@ class Cluster {
     throw new Unavailable(`no member answered in time: ${this.members.problems()}`.replace(/: $/, ""));
   }
 
+  /** Whether a request that must not be repeated can go to the current member without a check. */
+  get hasJustAnswered() {
+    const { member, time } = this.#lastAnswer;
+    return !this.members.isFailing && member === this.members.current.text && clock() - time < JUST_ANSWERED_SECONDS;
+  }
+
   /**
-   * Sends a request that may run twice, to one member after the other, until one answers.
+   * Runs requests in one turn of the client's queue.
+   * @template T
+   * @param {(seconds: number) => Promise<T>} requests get the rest of the request timeout
+   */
+  inTurn(requests) {
+    return this.turns.run(this.settings.timeout, requests);
+  }
+
+  /**
+   * Waits for a turn, and sends a request that may run twice.
+   * @param {string} path
+   * @param {object} body
+   */
+  call(path, body) {
+    return this.inTurn((seconds) => this.request(path, body, seconds));
+  }
+
+  /** @param {bigint} leaseId */
+  revoke(leaseId, timeout = this.settings.timeout) {
+    return this.revokes.run(timeout, (seconds) => this.request("/v3/lease/revoke", { ID: `${leaseId}` }, seconds));
+  }
+
+  /**
+   * Sends a request that may run twice, to one member after the other, until one answers. The caller has a turn.
    * @param {string} path
    * @param {object} body
    * @param {number} [seconds]
    * @param {string} [label] is added to the labels of the client
    */
-  call(path, body, seconds = this.settings.timeout, label) {
+  request(path, body, seconds = this.settings.timeout, label) {
     const deadline = clock() + seconds;
     const attempts = async () => {
       for (; clock() < deadline; await this.members.pause()) {
@@ -132,9 +169,7 @@ class Cluster {
    * @param {string} [label]
    */
   #tryCall(path, body, deadline, label) {
-    return this.slots.run(() =>
-      this.ask((target) => this.send(this.calls, target, path, body, label), { seconds: deadline - clock() }),
-    );
+    return this.ask((target) => this.send(this.calls, target, path, body, label), { seconds: deadline - clock() });
   }
 
   /**
@@ -145,9 +180,14 @@ class Cluster {
    */
   async ask(attempt, plan) {
     // The time of a login must not count against the member.
-    await this.#authorized();
+    if (this.settings.user) await this.login.token();
+    this.#requireOpen();
     const attempts = new Attempts(this.members);
-    return attempts.firstAnswer(attempt, plan).finally(() => attempts.close());
+    try {
+      return await attempts.firstAnswer(attempt, plan);
+    } finally {
+      attempts.close();
+    }
   }
 
   /**
@@ -163,7 +203,10 @@ class Cluster {
     const headers = label ? { ...usual, [LABELS]: `${label},${this.#headers[LABELS]}` } : usual;
     try {
       const [message] = await pool.call(target, path, headers, body);
-      return this.#result(headers, message);
+      const result = this.#result(headers, message);
+      // An answer in another pool does not show that the idle connections of this one still work.
+      if (pool === this.calls) this.#lastAnswer = { member: target.member.text, time: clock() };
+      return result;
     } catch (error) {
       throw this.#failed(target, error);
     }
@@ -214,7 +257,7 @@ class Cluster {
     );
     try {
       yield [origin, first];
-      for await (const [message] of later) yield [origin, this.#result(headers, message)];
+      for await (const message of later) yield [origin, this.#result(headers, message)];
     } catch (error) {
       throw this.#failed(origin, error);
     } finally {
@@ -232,9 +275,9 @@ class Cluster {
   async #openStream(target, path, request, seconds) {
     const origin = { member: target.member, incarnation: this.members.incarnation, request };
     const headers = await this.#authorized();
-    const later = this.#streams.post(target, path, headers, request, seconds);
+    const later = this.#streams.stream(target, path, headers, request, seconds);
     try {
-      const [message] = (await later.next()).value;
+      const message = (await later.next()).value;
       return { origin, headers, first: this.#result(headers, message), later };
     } catch (error) {
       await later.return(null);
@@ -298,9 +341,13 @@ class Cluster {
    */
   async #authorized() {
     const headers = { ...this.#headers, [INCARNATION]: this.members.incarnation };
-    const token = await this.login.token();
-    if (this.members.isClosed) throw new Refused("the client is closed");
+    const token = this.settings.user && (await this.login.token());
+    this.#requireOpen();
     return token ? { ...headers, authorization: token } : headers;
+  }
+
+  #requireOpen() {
+    if (this.members.isClosed) throw new Refused("the client is closed");
   }
 
   /**
@@ -314,10 +361,10 @@ class Cluster {
     try {
       if (this.members.spares.includes(target.member) && !(await this.members.serves(target.member)))
         throw new Error("it no longer serves this cluster");
-      const [message, told] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
+      const [message, response] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
       const isOff = message.error === "etcdserver: authentication is not enabled";
       const token = isOff ? "" : (this.#result(headers, message).token ?? "");
-      return { token, due: sent + Number(told["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000 };
+      return { token, due: sent + Number(response.headers["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000 };
     } catch (error) {
       throw this.#failed(target, error);
     }
@@ -329,4 +376,4 @@ class Cluster {
   }
 }
 
-module.exports = { NO_STREAM, expectUnavailable, Cluster };
+module.exports = { CALLS_MAX, NO_STREAM, expectUnavailable, Cluster };
