@@ -85,10 +85,11 @@ final class LockHolders {
               .formatted(lock, key));
     }
     // If the lock changes hands meanwhile, the next holder keeps it.
-    return keys.commit(
-            Txn.when(Condition.createdAt(key, holder.get().entry().createRevision()))
-                .then(new Delete(KeyRange.of(key)))
-                .repeatable())
-        .succeeded();
+    keys.commit(
+        Txn.when(Condition.createdAt(key, holder.get().entry().createRevision()))
+            .then(new Delete(KeyRange.of(key)))
+            .repeatable());
+    // The condition also fails if an attempt whose answer was lost has deleted the key.
+    return true;
   }
 }

@@ -35,11 +35,10 @@ final class ExpiringKeysTest {
   }
 
   @Test
-  void refreshingAKeyLeavesOneLeaseWhoseIdHasTheHashOfTheKey() {
-    // The CRC-32 of this text is 0xcbf43926.
-    IntStream.range(0, 10).forEach(i -> keys.put("123456789", "v" + i, DAY));
+  void refreshingAKeyLeavesOneLeaseAndMakesNoLock() {
+    IntStream.range(0, 10).forEach(i -> keys.put("online/42", "", DAY));
     assertThat(cluster.member.leaseCount()).isOne();
-    assertThat(leaseOf("123456789") >>> 32).isEqualTo(0x4bf43926L);
+    assertThat(LockHolders.list(keys, "")).isEmpty();
   }
 
   @Test

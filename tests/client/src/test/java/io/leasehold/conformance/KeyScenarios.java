@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -56,12 +55,13 @@ abstract class KeyScenarios {
     return observer.keys().get(Bytes.of(key)).orElseThrow().leaseId();
   }
 
-  /** Returns the leases whose IDs have the hash of a key. */
-  private List<Long> leasesFor(String key) {
-    CRC32 checksum = new CRC32();
-    checksum.update(Bytes.of(key).toArray());
-    long hash = (checksum.getValue() & 0x3fff_ffffL) | 0x4000_0000L;
-    return observer.leases().list().stream().filter(id -> id >>> 32 == hash).toList();
+  /** Returns the leases that were granted with a TTL. Each test uses a TTL of its own. */
+  private List<Long> leasesOf(Duration ttl) {
+    return observer.leases().list().stream()
+        .flatMap(id -> observer.leases().timeToLive(id, false).stream())
+        .filter(lease -> lease.grantedTtl().equals(ttl))
+        .map(LeaseStatus::id)
+        .toList();
   }
 
   @Test
@@ -88,10 +88,10 @@ abstract class KeyScenarios {
     Parallel.each(
         clients,
         client -> IntStream.range(0, 5).forEach(i -> client.run("put-for " + key + " v 86400")));
-    assertThat(leasesFor(key)).containsExactly(leaseOf(key));
+    assertThat(leasesOf(Duration.ofDays(1))).containsExactly(leaseOf(key));
 
     assertThat(Operator.output(endpoints, "put", key, "w", "--ttl=1h")).isEqualTo("OK\n");
-    assertThat(leasesFor(key)).containsExactly(leaseOf(key));
+    assertThat(leasesOf(Duration.ofDays(1))).isEmpty();
     assertThat(observer.leases().timeToLive(leaseOf(key), false))
         .map(LeaseStatus::grantedTtl)
         .contains(Duration.ofHours(1));
@@ -102,7 +102,7 @@ abstract class KeyScenarios {
     List<Adapter> all = Stream.concat(clients.stream(), rivals.stream()).toList();
     for (int race = 0; race < RACES; race++) {
       String key = "race-" + race;
-      String ttl = race % 2 == 0 ? "" : " 600";
+      String ttl = race % 2 == 0 ? "" : " 7200";
       Map<String, String> answers = new ConcurrentHashMap<>();
       Parallel.each(
           all,
@@ -112,8 +112,8 @@ abstract class KeyScenarios {
       assertThat(answers.remove(observer.keys().get(key).orElseThrow())).isEqualTo("changed");
       assertThat(answers.values()).containsOnly("unchanged");
       assertThat(leaseOf(key) == 0).as("whether %s has no lease", key).isEqualTo(ttl.isEmpty());
-      assertThat(leasesFor(key)).as("the losers leave no lease").isSubsetOf(leaseOf(key));
     }
+    assertThat(leasesOf(Duration.ofHours(2))).as("the losers leave no lease").hasSize(RACES / 2);
   }
 
   @Test

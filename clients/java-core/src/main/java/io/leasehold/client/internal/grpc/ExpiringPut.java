@@ -13,33 +13,30 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.client.internal.grpc.Calls.Lane;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
+import io.leasehold.client.internal.protocol.LockKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a key on a new lease that is never renewed, and revokes the lease of the key's previous
  * such write. Serves one call, on any thread.
  *
- * <p>The upper half of the lease's ID is a hash of the key. All clients thus recognize a lease that
- * was granted for this key alone, and never revoke a lease that the user has attached.
+ * <p>The upper half of the lease's ID is a fixed mark. All clients thus recognize a lease that
+ * was granted for one key alone, and never revoke a lease that the user has attached.
  */
 public final class ExpiringPut {
   /** A lease is replaced if its ID is taken, or if it expires before the put arrives. */
   private static final int LEASES_MAX = 3;
 
-  private static final long HASH_BITS = 0x3fff_ffffL;
-  private static final long HASH_MARK = 0x4000_0000L;
   private static final long RANDOM_BITS = 0xffff_ffffL;
 
   private final Calls calls;
   private final PutRequest put;
   private final long ttlSeconds;
-  private final long keyHash;
   private final LongSupplier random;
   private final Function<CallFailure, RuntimeException> exception;
 
@@ -61,9 +58,6 @@ public final class ExpiringPut {
     this.ttlSeconds = GrpcLeases.secondsUp(ttl);
     this.random = random;
     this.exception = exception;
-    CRC32 checksum = new CRC32();
-    checksum.update(put.getKey().asReadOnlyByteBuffer());
-    this.keyHash = (checksum.getValue() & HASH_BITS) | HASH_MARK;
   }
 
   /**
@@ -83,7 +77,7 @@ public final class ExpiringPut {
 
   /** Only the first request waits for its turn, since the TTL runs from the grant on. */
   private CompletableFuture<PutResponse> write(Lane lane, int leasesLeft) {
-    long leaseId = (keyHash << Integer.SIZE) | (random.getAsLong() & RANDOM_BITS);
+    long leaseId = (LockKey.TTL_MARK << Integer.SIZE) | (random.getAsLong() & RANDOM_BITS);
     LeaseGrantRequest grant =
         LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds).build();
     PutRequest leased = put.toBuilder().setLease(leaseId).setPrevKv(true).build();
@@ -110,7 +104,7 @@ public final class ExpiringPut {
 
   /** Never fails, because a lease that stays ends with its TTL. */
   private CompletableFuture<?> revokeIfUnused(long leaseId) {
-    if (leaseId >>> Integer.SIZE != keyHash) {
+    if (leaseId >>> Integer.SIZE != LockKey.TTL_MARK) {
       return completedFuture(null);
     }
     LeaseTimeToLiveRequest query =

@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
  * @param isInDoubt whether the key may as well be the user's own. It competes all the same.
  */
 public record LockKey(KeyEntry entry, Mode mode, boolean isInDoubt) {
+  /** The upper half of the ID of each lease that a client grants for a key with a TTL. */
+  public static final long TTL_MARK = 0x5454_4c4bL;
+
   /** What follows the name: perhaps a folder, the ID of a lease, and perhaps a number. */
   private static final Pattern ENTRY =
       Pattern.compile("/(?:(read|write)/)?(-?[0-9a-f]{1,20})(-[0-9]{1,20})?");
@@ -47,6 +50,9 @@ public record LockKey(KeyEntry entry, Mode mode, boolean isInDoubt) {
     Mode direct = isNumbered ? Mode.PERMIT : Mode.EXCLUSIVE;
     Mode mode = folder == null ? direct : folder.equals("read") ? Mode.READ : Mode.WRITE;
     boolean namesLease = names(id, entry.leaseId());
+    if (!namesLease && entry.leaseId() >>> Integer.SIZE == TTL_MARK) {
+      return Optional.empty();
+    }
     if (!namesLease
         && !isNumbered
         && entry.value().size() == 0
