@@ -6,6 +6,7 @@ ALL = -Dgroups='!containers'
 ONLY_ITS = -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 # Some modules compile against the shaded client, which exists only after the phase package.
 UNIT_TESTS = -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip package
+FORMER_CLIENTS = -Dmaven.test.skip -Dspotless.check.skip -Djapicmp.skip $(UNIT_TESTS)
 MODULE ?=
 # These two modules have their tests in a module of their own.
 TESTS_OF_MODULE = $(MODULE)$(if $(filter lease-raft lease-server,$(MODULE)),/tests)
@@ -179,6 +180,12 @@ figures: bench-build ## Measure and write the tables of performance.md; ARGS="et
 	./tools/former-release
 	$(if $(filter etcd,$(or $(ARGS),etcd)),npm install --no-audit --no-fund --prefix tests/bench/target etcd3@1.1.2)
 	./tests/bench/bench figures $(ARGS)
+
+.PHONY: bench-wide
+bench-wide: bench-build ## Measure each feature through each interface; ARGS="lock node" selects, ARGS="--target former".
+	npm install --no-audit --no-fund --prefix tests/bench/target redlock@5.0.0-beta.2 ioredis@5.4.1
+	$(if $(findstring former,$(ARGS)),./tools/former-release && cd target/former-release && $(MVN) -q -pl :lease-spring-boot -am $(FORMER_CLIENTS))
+	./tests/bench/bench wide $(ARGS)
 
 .PHONY: bench-compare
 bench-compare: bench-build ## Benchmark Leasehold and Debian's etcd alternately, ARGS="renew-leader --rounds 3".

@@ -222,6 +222,11 @@ install_for_long() {
   need go golang-go "the recipe for Go"
   install_package golang-etcd-server-dev "the recipe for Go" || failed+=("no etcd client for Go")
   need ip iproute2 "a host that vanishes"
+  need_daemon redis-server "the peers of bench wide"
+  install_package python3-redis "the peers of bench wide" || failed+=("no python3-redis")
+  install_package python3-kazoo "the peers of bench wide" || failed+=("no python3-kazoo")
+  npm install --no-audit --no-fund --prefix tests/bench/target redlock@5.0.0-beta.2 ioredis@5.4.1 ||
+    failed+=("no redlock")
   need patroni patroni "the test with Patroni"
   need systemd-nspawn systemd-container "machines to install on"
   install_package python3-pip "the test of the wheel" || failed+=("no pip")

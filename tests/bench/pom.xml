@@ -80,6 +80,16 @@
       <artifactId>lease-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-spring-boot</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot-3.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>${jetcd.version}</version>

@@ -50,7 +50,8 @@ final class BenchLayersTest {
   void packagesAreLayered() {
     LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
     for (String name :
-        List.of("wire", "load", "etcd", "measure", "report", "cluster", "scenario", "run")) {
+        List.of(
+            "wire", "load", "etcd", "measure", "report", "cluster", "scenario", "wide", "run")) {
       layers = layers.layer(name).definedBy("..bench." + name + "..");
     }
     layers
@@ -58,12 +59,14 @@ final class BenchLayersTest {
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("scenario")
         .mayOnlyBeAccessedByLayers("run")
+        .whereLayer("wide")
+        .mayOnlyBeAccessedByLayers("run")
         .whereLayer("cluster")
-        .mayOnlyBeAccessedByLayers("scenario", "run")
+        .mayOnlyBeAccessedByLayers("scenario", "wide", "run")
         .whereLayer("report")
-        .mayOnlyBeAccessedByLayers("scenario", "run")
+        .mayOnlyBeAccessedByLayers("scenario", "wide", "run")
         .whereLayer("measure")
-        .mayOnlyBeAccessedByLayers("report", "scenario", "run")
+        .mayOnlyBeAccessedByLayers("report", "scenario", "wide", "run")
         .whereLayer("etcd")
         .mayOnlyBeAccessedByLayers("scenario", "run")
         .whereLayer("load")

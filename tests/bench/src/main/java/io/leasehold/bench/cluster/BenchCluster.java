@@ -88,7 +88,7 @@ public final class BenchCluster extends Cluster<BenchMember> {
   }
 
   /** Creates a directory that is deleted when the cluster closes. */
-  static Path temporaryHome(Cluster<?> cluster) {
+  public static Path temporaryHome(Cluster<?> cluster) {
     try {
       Path home = Files.createTempDirectory("lease-bench");
       cluster.<AutoCloseable>own(() -> Directories.delete(home));

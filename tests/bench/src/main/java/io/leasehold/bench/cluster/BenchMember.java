@@ -125,6 +125,19 @@ public final class BenchMember extends MemberProcess {
     }
   }
 
+  /** Returns how many calls its clients have started. A stream counts once. */
+  public double startedCalls() {
+    try {
+      return MetricsPage.text(process())
+          .lines()
+          .filter(line -> line.startsWith("grpc_server_started_total{"))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+          .sum();
+    } catch (IOException e) {
+      throw new BenchException(name() + " has no metrics: " + e, e);
+    }
+  }
+
   private BenchException notOurs() {
     return new BenchException(name() + " was not started by bench: leave --endpoints out");
   }

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Samples the CPU time of the generator, of each server, and of the whole machine.
@@ -25,12 +24,15 @@ public record CpuTimes(
     double compilerSeconds,
     double busySeconds,
     double totalSeconds) {
+  /** Is part of the name of each JIT compiler thread, which the kernel shortens. */
+  static final String COMPILER_THREAD = " CompilerThre";
+
   /** The kernel's tick unit in these files is the same on every platform that Java supports. */
   private static final double TICKS_IN_SECOND = 100;
 
   private static final Path PROC = Path.of("/proc");
   private static final int USER_TICKS = 11;
-  private static final int SYSTEM_TICKS = 12;
+  private static final int CHILDREN_USER_TICKS = 13;
   private static final int IDLE = 3;
   private static final int IO_WAIT = 4;
   private static final int STEAL = 7;
@@ -65,29 +67,31 @@ public record CpuTimes(
     }
   }
 
-  private static double ofProcess(long pid) {
-    return seconds(ProcessInfo.read(pid, "stat"));
+  /** Returns the CPU time of this process's children that have ended, with their descendants. */
+  public static double ofEndedChildren() {
+    return seconds(ProcessInfo.read(ProcessHandle.current().pid(), "stat"), CHILDREN_USER_TICKS);
+  }
+
+  static double ofProcess(long pid) {
+    return seconds(ProcessInfo.read(pid, "stat"), USER_TICKS);
   }
 
   private static double ofCompilers(long pid) {
-    try (Stream<Path> threads = Files.list(PROC.resolve(pid + "/task"))) {
-      return threads
-          .map(thread -> ProcessInfo.read(pid, "task/" + thread.getFileName() + "/stat"))
-          .filter(line -> line.contains(" CompilerThre"))
-          .mapToDouble(CpuTimes::seconds)
-          .sum();
-    } catch (IOException | UncheckedIOException e) {
-      return 0; // the process has ended
-    }
+    return ProcessInfo.threads(pid).stream()
+        .map(thread -> ProcessInfo.read(pid, thread + "/stat"))
+        .filter(line -> line.contains(COMPILER_THREAD))
+        .mapToDouble(line -> seconds(line, USER_TICKS))
+        .sum();
   }
 
-  private static double seconds(String line) {
+  /** Adds a field with user time and the next one, which has the system time. */
+  private static double seconds(String line, int userField) {
     if (line.isEmpty()) {
       return 0;
     }
     // The program's name, in brackets, may itself hold blanks and brackets.
     String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
-    return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
+    return (Long.parseLong(fields[userField]) + Long.parseLong(fields[userField + 1]))
         / TICKS_IN_SECOND;
   }
 

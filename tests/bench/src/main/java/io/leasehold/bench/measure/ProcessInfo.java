@@ -3,11 +3,14 @@ package io.leasehold.bench.measure;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the memory use and Java version of other processes. */
 public final class ProcessInfo {
@@ -51,6 +54,15 @@ public final class ProcessInfo {
       return find(JAVA_VERSION, Files.readString(program.resolveSibling("../release")), "");
     } catch (IOException e) {
       return "";
+    }
+  }
+
+  /** Returns the folders of a process's threads, for {@link #read}; none if it has ended. */
+  static List<String> threads(long pid) {
+    try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+      return threads.map(thread -> "task/" + thread.getFileName()).toList();
+    } catch (IOException | UncheckedIOException e) {
+      return List.of();
     }
   }
 

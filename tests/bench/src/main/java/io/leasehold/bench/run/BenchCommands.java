@@ -19,10 +19,14 @@ import io.leasehold.bench.report.Table;
 import io.leasehold.bench.scenario.BenchProgress;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
-import io.leasehold.harness.Distribution;
+import io.leasehold.bench.wide.WideOptions;
+import io.leasehold.bench.wide.WideRun;
+import io.leasehold.bench.wide.WideTable;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
+import java.nio.file.Files;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -160,10 +164,27 @@ public final class BenchCommands {
       throws InterruptedException, IOException {
     List<PublishedTable> tables =
         names == null ? PublishedTables.ALL : names.stream().map(PublishedTables::named).toList();
-    Path page = Distribution.ROOT.resolve("docs/reference/performance.md");
-    List<String> slower = new TablePublisher(progress, out).write(tables, page);
+    List<String> slower = new TablePublisher(progress, out).write(tables, TablePublisher.PAGE);
     slower.forEach(row -> out.println("worse than the former release: " + row));
     return slower.isEmpty() ? 0 : 1;
+  }
+
+  @Command(description = "measure each feature through each interface, on two sizes of input")
+  int wide(@Mixin WideOptions options) throws InterruptedException, IOException {
+    PublishedTable published = new PublishedTable("wide", List.of(), List.of());
+    if (options.isPublished()) {
+      published.check(Files.readString(TablePublisher.PAGE));
+    }
+    String commit = TablePublisher.commit(options.release());
+    WideTable table = WideRun.measure(options, out);
+    String text = table.render(commit, LocalDate.now(ZoneOffset.UTC));
+    out.println();
+    out.print(text);
+    if (options.isPublished()) {
+      Files.writeString(
+          TablePublisher.PAGE, published.replaceIn(Files.readString(TablePublisher.PAGE), text));
+    }
+    return table.hasFailures() && !options.isFormer() ? 1 : 0;
   }
 
   @Command(name = StubServerProcess.COMMAND, hidden = true)

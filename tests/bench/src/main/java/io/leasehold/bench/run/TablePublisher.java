@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * round, so that a slow minute of the machine affects all. Main thread only.
  */
 final class TablePublisher {
+  static final Path PAGE = Distribution.ROOT.resolve("docs/reference/performance.md");
+
   private static final int ROUNDS = 5;
   private static final Pattern TRAINING =
       Pattern.compile("\\S*sh \\S*scripts/(in-background|train-start) .*");
@@ -48,10 +50,7 @@ final class TablePublisher {
     for (PublishedTable table : tables) {
       table.check(Files.readString(page));
     }
-    String commit =
-        HostPrograms.run(
-                "git", "-C", Distribution.ROOT.toString(), "describe", "--always", "--dirty")
-            .strip();
+    String commit = commit(Distribution.ROOT);
     Conditions.await(
         "no CDS or AOT cache is being made",
         Duration.ofMinutes(15),
@@ -73,6 +72,15 @@ final class TablePublisher {
       text.worseRows().forEach(row -> worse.add(table.name() + ", " + row));
     }
     return worse;
+  }
+
+  /** Names the commit of this checkout, or of the former release. */
+  static String commit(Path release) throws IOException {
+    Path recorded = release.resolve("commit");
+    String state = Files.exists(recorded) ? Files.readString(recorded).strip() : "--dirty";
+    return HostPrograms.run(
+            "git", "-C", Distribution.ROOT.toString(), "describe", "--always", state)
+        .strip();
   }
 
   private void measure(TableSection section, List<TableColumn> columns, TableText text)
