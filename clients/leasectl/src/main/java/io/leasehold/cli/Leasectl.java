@@ -159,7 +159,7 @@ public final class Leasectl {
       terminal.out().flush();
       List<String> all = new ArrayList<>(List.of(command.name().split(" ", -1)));
       all.addAll(words);
-      return EngineProcess.run(all);
+      return EngineProcess.run(all, flags.arguments());
     }
     try (Invocation invocation = new Invocation(flags, environment, terminal, clocks)) {
       checkFormat(command, invocation.format());

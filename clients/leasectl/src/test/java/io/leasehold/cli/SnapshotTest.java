@@ -19,6 +19,7 @@ import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateSource;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -290,6 +291,31 @@ final class SnapshotTest {
     withToken[restore.length] = "--initial-cluster-token";
     withToken[restore.length + 1] = "second";
     assertThat(run(withToken).code()).isZero();
+  }
+
+  @Test
+  void secondJvmUsesTheCacheOfTheFirst() {
+    String cache = "-XX:AOTCache=/a b/start.archive";
+    System.setProperty(EngineProcess.CACHE, cache);
+    try {
+      assertThat(EngineProcess.command(List.of("recover"), List.of()))
+          .containsSubsequence("-XX:+UseSerialGC", cache, Main.class.getName(), "recover");
+    } finally {
+      System.clearProperty(EngineProcess.CACHE);
+    }
+  }
+
+  @Test
+  void onlyASmallBackupIsRestoredWithoutTheOptimizingCompiler() throws IOException {
+    String quick = "-XX:TieredStopAtLevel=1";
+    List<String> files = List.of(temp.resolve("backup.db").toString());
+    try (RandomAccessFile backup = new RandomAccessFile(files.get(0), "rw")) {
+      backup.setLength(EngineProcess.OPTIMIZED_BYTES_MIN - 1);
+      assertThat(EngineProcess.command(files, files)).contains(quick);
+      backup.setLength(EngineProcess.OPTIMIZED_BYTES_MIN);
+      assertThat(EngineProcess.command(files, files)).doesNotContain(quick);
+    }
+    assertThat(EngineProcess.command(List.of("recover"), List.of())).doesNotContain(quick);
   }
 
   @Test
