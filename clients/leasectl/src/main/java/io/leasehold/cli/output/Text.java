@@ -12,7 +12,7 @@ final class Text {
   }
 
   Text add(ByteString bytes) {
-    bytes.forEach(out::write);
+    out.write(bytes.toByteArray(), 0, bytes.size());
     return this;
   }
 

@@ -2,6 +2,9 @@ package io.leasehold.cli.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.api.v1.HoldsResponse;
+import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.cli.start.StubMember;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms.Ended;
@@ -61,6 +64,22 @@ final class StartIT {
     assertThat(run(script, "version")).isEqualTo(first);
     assertThat(Files.getLastModifiedTime(arguments)).isEqualTo(at);
     assertThat(Files.readAllBytes(arguments)).isEqualTo(made);
+    assertListingStartsFromTheCache(script);
+    assertThat(arguments).content().containsPattern("-Dleasehold.cli.cache=-XX:.*start.archive");
+  }
+
+  private void assertListingStartsFromTheCache(Path script) throws Exception {
+    Path log = home.resolve("classes.log");
+    Map<String, String> logging = Map.of("LEASECTL_JAVA_OPTS", "-Xlog:class+load:file=" + log);
+    try (StubMember member = new StubMember()) {
+      member.on(InsightGrpc.getHoldsMethod(), request -> HoldsResponse.getDefaultInstance());
+      List<String> command = List.of("sh", script.toString(), "--endpoints=" + member.endpoint());
+      assertThat(ChildProcess.start(logging, command, "locks").finish().exitCode()).isZero();
+    }
+    assertThat(Files.readAllLines(log))
+        .anyMatch(line -> line.contains("HoldsResponse "))
+        .filteredOn(line -> line.contains(" io.leasehold.") && line.contains("source: file:"))
+        .hasSizeLessThan(5);
   }
 
   @Test
