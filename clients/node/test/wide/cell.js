@@ -5,6 +5,7 @@ export const KEY = "wide-key";
 export const NAME = "wide-lock";
 export const TTL = 60;
 export const REST_TTL = 6;
+const BATCH = 50;
 
 /** Signals that the measured release lacks a call. */
 export class MissingCall extends Error {}
@@ -14,6 +15,13 @@ export async function atOnce(calls) {
   const failures = (await Promise.allSettled(calls)).filter(({ status }) => status === "rejected");
   if (failures.length > 0) {
     throw new Error(`${failures.length} of ${calls.length} calls failed: ${failures[0].reason}`);
+  }
+}
+
+/** Makes a call for each item, with few enough in flight that none times out. */
+export async function inBatches(items, call) {
+  for (let first = 0; first < items.length; first += BATCH) {
+    await atOnce(items.slice(first, first + BATCH).map(call));
   }
 }
 
@@ -40,8 +48,6 @@ export class Cell {
   }
 
   async close() {
-    for (const opened of this.#owned) {
-      await (opened.release ? opened.release() : opened.close());
-    }
+    await inBatches(this.#owned, (opened) => (opened.release ? opened.release() : opened.close()));
   }
 }

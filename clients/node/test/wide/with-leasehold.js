@@ -1,6 +1,6 @@
 // The features of `bench wide` with this client.
 import { createRequire } from "node:module";
-import { atOnce, KEY, MissingCall, NAME, PREFIX, REST_TTL, SERVICE, take, TTL } from "./cell.js";
+import { atOnce, inBatches, KEY, MissingCall, NAME, PREFIX, REST_TTL, SERVICE, take, TTL } from "./cell.js";
 
 export function connect(library, endpoint) {
   return createRequire(import.meta.url)(library).connect(endpoint);
@@ -101,14 +101,10 @@ export const features = {
     };
   },
   async "leases-at-rest"(client, cell) {
-    for (let i = 0; i < cell.size; i++) {
-      await cell.own(client.lease(REST_TTL));
-    }
+    await inBatches(cell.names, () => cell.own(client.lease(REST_TTL)));
   },
   async "kept-keys-at-rest"(client, cell) {
-    for (const key of cell.names) {
-      await cell.own(client.keepKey(key, "value", { ttl: REST_TTL }));
-    }
+    await inBatches(cell.names, (key) => cell.own(client.keepKey(key, "value", { ttl: REST_TTL })));
   },
   "list-locks"(client) {
     requireCall(client, "heldLocks");

@@ -16,6 +16,7 @@ NAME = "wide-lock"
 TTL = 60
 REST_TTL = 6
 THREADS_MAX = 200
+BATCH = 50
 
 
 class Cell(ExitStack):

@@ -6,7 +6,7 @@ import threading
 import time
 from contextlib import contextmanager
 
-from driver import KEY, NAME, PREFIX, REST_TTL, SERVICE, TTL, answer_runs, require_success
+from driver import BATCH, KEY, NAME, PREFIX, REST_TTL, SERVICE, TTL, answer_runs, require_success
 
 import leasehold.aio
 
@@ -38,14 +38,15 @@ def measure(feature, client, cell):
             calls += 1
         return calls
 
+    cell.ends = []
+    cell.callback(lambda: _run(_in_batches(cell.ends, lambda end: end())))
     operation = _run(feature(client, cell))
     answer_runs(cell, lambda seconds: _run(repeat(seconds)))
 
 
 async def _own(cell, opening):
     opened = await opening
-    end = getattr(opened, "release", None) or opened.close
-    cell.callback(lambda: _run(end()))
+    cell.ends.append(getattr(opened, "release", None) or opened.close)
     return opened
 
 
@@ -56,6 +57,11 @@ async def _take(opening):
 
 async def _at_once(calls):
     require_success(await asyncio.gather(*calls, return_exceptions=True))
+
+
+async def _in_batches(items, call):
+    for first in range(0, len(items), BATCH):
+        await _at_once(map(call, items[first : first + BATCH]))
 
 
 async def _nothing():
@@ -197,13 +203,11 @@ async def register(client, cell):
 
 
 async def leases_at_rest(client, cell):
-    for _ in range(cell.size):
-        await _own(cell, client.lease(REST_TTL))
+    await _in_batches(cell.names, lambda _: _own(cell, client.lease(REST_TTL)))
 
 
 async def kept_keys_at_rest(client, cell):
-    for key in cell.names:
-        await _own(cell, client.keep_key(key, "value", ttl=REST_TTL))
+    await _in_batches(cell.names, lambda key: _own(cell, client.keep_key(key, "value", ttl=REST_TTL)))
 
 
 async def list_locks(client, cell):

@@ -1,8 +1,9 @@
 """The features of ``bench wide`` with ``leasehold.blocking``."""
 
 import os
+from concurrent.futures import ThreadPoolExecutor
 
-from driver import KEY, NAME, PREFIX, REST_TTL, SERVICE, TTL
+from driver import BATCH, KEY, NAME, PREFIX, REST_TTL, SERVICE, TTL
 
 import leasehold.blocking
 
@@ -18,9 +19,15 @@ def _unique():
     return os.urandom(8).hex()
 
 
+def _own_all(cell, open_one, end=lambda hold: hold.release()):
+    """Open something for each name on other threads, so that no ``with`` block encloses the measured calls."""
+    threads = cell.enter_context(ThreadPoolExecutor(BATCH))
+    opened = list(threads.map(open_one, cell.names))
+    cell.callback(lambda: list(threads.map(end, opened)))
+
+
 def _hold_others(client, cell):
-    for name in cell.names:
-        cell.enter_context(client.lock(name, ttl=TTL))
+    _own_all(cell, lambda name: client.lock(name, ttl=TTL))
 
 
 def lock(client, cell):
@@ -37,14 +44,12 @@ def locks_at_once(client, cell):
 
 
 def read_lock(client, cell):
-    for _ in range(cell.size):
-        cell.enter_context(client.read_lock(NAME, ttl=TTL))
+    _own_all(cell, lambda _: client.read_lock(NAME, ttl=TTL))
     return lambda: _take(client.read_lock(NAME))
 
 
 def semaphore(client, cell):
-    for _ in range(cell.size):
-        cell.enter_context(client.semaphore(NAME, cell.size + 1, ttl=TTL))
+    _own_all(cell, lambda _: client.semaphore(NAME, cell.size + 1, ttl=TTL))
     return lambda: _take(client.semaphore(NAME, cell.size + 1))
 
 
@@ -134,13 +139,11 @@ def register(client, cell):
 
 
 def leases_at_rest(client, cell):
-    for _ in range(cell.size):
-        cell.enter_context(client.lease(REST_TTL))
+    _own_all(cell, lambda _: client.lease(REST_TTL))
 
 
 def kept_keys_at_rest(client, cell):
-    for key in cell.names:
-        cell.enter_context(client.keep_key(key, "value", ttl=REST_TTL))
+    _own_all(cell, lambda key: client.keep_key(key, "value", ttl=REST_TTL), lambda kept: kept.close())
 
 
 def list_locks(client, cell):

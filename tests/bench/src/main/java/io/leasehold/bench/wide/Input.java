@@ -2,10 +2,11 @@ package io.leasehold.bench.wide;
 
 import java.util.Locale;
 
-/** Names what grows between a feature's two measurements, and gives its small size. */
+/**
+ * Names what grows between a feature's two measurements, and gives its small size. Inputs are
+ * measured in this order, so the member and the clients are warm before the single lock.
+ */
 enum Input {
-  NONE("", 0),
-  OTHER_LOCKS("other locks held", 2),
   CALLERS("callers", 2),
   HOLDERS("other holders", 2),
   LOCKS("locks", 2),
@@ -13,7 +14,9 @@ enum Input {
   PUTS("puts", 30),
   GETS("gets", 10),
   KEYS("keys", 100),
-  LEASES("leases", 10),
+  OTHER_LOCKS("other locks held", 2),
+  NONE("", 0),
+  LEASES("leases", 6),
   LISTED_LOCKS("locks", 100),
   SAVED_KEYS("keys of 256 bytes", 1000);
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessDriver implements Driver {
   /** Many locks in flight warm a JIT compiler sooner than single ones. */
-  private static final int WARM_UP_CALLERS = 32;
+  private static final int WARM_UP_CALLERS = 200;
 
   private final ProcessBuilder program;
   private final Duration warmUp;

@@ -20,6 +20,9 @@ public final class WideRun {
   private static final Duration WARM_UP = Duration.ofMillis(120);
   private static final Duration MEASUREMENT = Duration.ofMillis(250);
 
+  /** A single lock is compared with the peers most closely, so both its phases are longer. */
+  private static final int LOCK_TIME_FACTOR = 3;
+
   /** The drivers' leases at rest have a TTL of 6 seconds, so each is renewed once in this time. */
   private static final Duration REST = Duration.ofSeconds(2);
 
@@ -104,9 +107,11 @@ public final class WideRun {
       return sample(driver, feature, size, Duration.ZERO);
     }
     long beginNanos = System.nanoTime();
-    Cost first = sample(driver, feature, size, WARM_UP);
-    boolean isLong = System.nanoTime() - beginNanos > MEASUREMENT.multipliedBy(4).toNanos();
-    return isLong ? first : sample(driver, feature, size, MEASUREMENT);
+    int factor = feature == Feature.LOCK ? LOCK_TIME_FACTOR : 1;
+    Duration measurement = MEASUREMENT.multipliedBy(factor);
+    Cost first = sample(driver, feature, size, WARM_UP.multipliedBy(factor));
+    boolean isLong = System.nanoTime() - beginNanos > measurement.multipliedBy(4).toNanos();
+    return isLong ? first : sample(driver, feature, size, measurement);
   }
 
   private Cost sample(Driver driver, Feature feature, int size, Duration time)

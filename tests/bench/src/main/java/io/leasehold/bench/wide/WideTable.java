@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** Collects the cells of {@code bench wide}, and renders them as Markdown. Main thread only. */
 public final class WideTable {
   private static final MathContext TWO_DIGITS = new MathContext(2);
+  private static final double ROUNDS_TO_ONE = 0.995;
 
   /** Requests that differ by less than this factor between the sizes are shown once. */
   private static final double SAME_REQUESTS = 1.25;
@@ -155,10 +156,11 @@ public final class WideTable {
   }
 
   private static String time(double seconds) {
-    if (seconds >= 1) {
+    if (seconds >= ROUNDS_TO_ONE) {
       return rounded(seconds) + " s";
     }
-    return seconds >= 1e-3 ? rounded(seconds * 1e3) + " ms" : rounded(seconds * 1e6) + " µs";
+    double millis = seconds * 1e3;
+    return millis >= ROUNDS_TO_ONE ? rounded(millis) + " ms" : rounded(millis * 1e3) + " µs";
   }
 
   private static String percent(double share) {

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Cell {
   static final String NAME = "wide-lock";
+
+  private static final int BATCH = 50;
 
   private final int size;
   private final List<String> names = new ArrayList<>();
@@ -79,6 +83,14 @@ final class Cell {
     }
   }
 
+  /** As {@link #holdAll}, but sooner, for what does not belong to a thread. */
+  void holdAllInParallel(Holder holder) throws Exception {
+    Map<String, AutoCloseable> held = new ConcurrentHashMap<>();
+    Operation release = atOnce(name -> held.getOrDefault(name, () -> {}).close(), names, BATCH);
+    owned.push(release::run);
+    atOnce(name -> held.put(name, holder.hold(name)), names, BATCH).run();
+  }
+
   /** Prepares one of the features that all libraries for locks have; null for any other. */
   @Nullable Operation locks(String feature, Locker locker, Holder holder) throws Exception {
     return switch (feature) {
@@ -86,14 +98,14 @@ final class Cell {
         holdAll(holder);
         yield () -> locker.take(NAME);
       }
-      case "contended-lock" -> atOnce(locker, Collections.nCopies(size, NAME));
-      case "locks-at-once" -> atOnce(locker, names);
+      case "contended-lock" -> atOnce(locker, Collections.nCopies(size, NAME), size);
+      case "locks-at-once" -> atOnce(locker, names, size);
       default -> null;
     };
   }
 
-  private Operation atOnce(Locker locker, List<String> locks) {
-    ExecutorService threads = Executors.newFixedThreadPool(size);
+  private Operation atOnce(Locker locker, List<String> locks, int threadCount) {
+    ExecutorService threads = Executors.newFixedThreadPool(threadCount);
     owned.push(threads::shutdown);
     List<Callable<Boolean>> calls = new ArrayList<>();
     for (String name : locks) {

@@ -85,12 +85,12 @@ public final class JavaFeatures {
   }
 
   private Operation besideLocks(Cell cell, Operation operation) throws Exception {
-    cell.holdAll(name -> hold(client, name));
+    cell.holdAllInParallel(name -> hold(client, name));
     return operation;
   }
 
   private static Operation atRest(Cell cell, Cell.Holder holder) throws Exception {
-    cell.holdAll(holder);
+    cell.holdAllInParallel(holder);
     return () -> {};
   }
 
