@@ -220,8 +220,16 @@ public final class BackupReader implements StateSource, Closeable {
     }
   }
 
+  @Override
+  public boolean hasHistory() {
+    return isOfEtcd();
+  }
+
   /** Counts the changes of keys in the backup. */
   public long countChanges() throws IOException {
+    if (description != null) {
+      return description.getKeys();
+    }
     long[] count = {etcd == null ? 0 : etcd.changes().size()};
     // An entry without a value only records a revision.
     file.forEach(Buckets.KEY, (key, value) -> count[0] += value.length > 0 ? 1 : 0);

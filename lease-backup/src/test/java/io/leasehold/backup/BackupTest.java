@@ -71,6 +71,8 @@ class BackupTest {
       RandomState state = new RandomState(seed);
       try (BackupReader backup = BackupReader.open(saved(state), true)) {
         assertThat(backup.isOfEtcd()).isFalse();
+        assertThat(backup.hasHistory()).isFalse();
+        assertThat(backup.countChanges()).isEqualTo(state.changes().size());
         assertThat(backup.savedMillis()).isEqualTo(SAVED_MILLIS);
         assertThat(backup.summary()).isEqualTo(state.summary());
         assertThat(records(backup)).isEqualTo(records(state));
@@ -138,6 +140,7 @@ class BackupTest {
   void stateOfAnEtcdIsRead() throws IOException {
     try (BackupReader backup = BackupReader.open(OF_ETCD, true)) {
       assertThat(backup.isOfEtcd()).isTrue();
+      assertThat(backup.hasHistory()).isTrue();
       assertThat(backup.savedMillis()).isEqualTo(Files.getLastModifiedTime(OF_ETCD).toMillis());
       assertThat(backup.summary())
           .isEqualTo(new StateSource.Summary(0, 12, 0, ClusterVersion.NONE));

@@ -40,6 +40,11 @@ public interface StateSource {
    */
   void forEachChange(ChangeVisitor visitor) throws IOException;
 
+  /** Returns whether {@link #forEachChange} may visit several changes of one key. */
+  default boolean hasHistory() {
+    return true;
+  }
+
   /** Receives a state record. */
   @FunctionalInterface
   interface RecordVisitor {

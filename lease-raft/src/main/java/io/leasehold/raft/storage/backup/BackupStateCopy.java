@@ -213,6 +213,11 @@ public final class BackupStateCopy implements StateCopy {
     forEachRow(CHANGES_FROM, CHANGES_BEFORE, rows -> visitor.change(event(rows)));
   }
 
+  @Override
+  public boolean hasHistory() {
+    return false;
+  }
+
   private static KeyEvent event(RowIterator rows) {
     byte[] row = rows.key();
     ByteArray key = ByteArray.wrap(Arrays.copyOfRange(row, CHANGE_PREFIX_BYTES, row.length));

@@ -72,9 +72,13 @@ public final class RestoredStateWriter {
     try (Database database = Database.open(dir)) {
       RestoredStateWriter state = new RestoredStateWriter(database, settings.marker());
       source.forEachRecord(state::putRecord);
-      source.forEachChange(state::putNewest);
-      state.commit();
-      state.completeKeys();
+      if (source.hasHistory()) {
+        source.forEachChange(state::putNewest);
+        state.commit();
+        state.completeKeys();
+      } else {
+        source.forEachChange(state::putOnlyChange);
+      }
       state.delayLocks(settings.lockDelay(), source.summary().revision());
       state.end(source.summary(), settings, index, term);
       database.checkpoint(copy);
@@ -144,25 +148,30 @@ public final class RestoredStateWriter {
     }
   }
 
+  /** Writes all rows of a key that has no other change, so that a large value is written once. */
+  private void putOnlyChange(KeyEvent event) {
+    if (event instanceof KeyEvent.Put put) {
+      put(KeyCodec.currentKey(put.key()), CurrentRows.DEFAULT.encode(put.keyValue()));
+      putVersionAndAttachment(put.keyValue());
+    }
+  }
+
   /** Writes what follows from the current rows. */
   private void completeKeys() {
-    CurrentRows currentRows = CurrentRows.DEFAULT;
     new StoredKeys(database)
         .forEachCurrent(
             ALL_KEYS,
             keyValue -> {
-              complete(keyValue, currentRows);
+              if (keyValue.value().length() > CurrentRows.REPEATED_BYTES_MAX) {
+                put(KeyCodec.currentKey(keyValue.key()), CurrentRows.DEFAULT.encode(keyValue));
+              }
+              putVersionAndAttachment(keyValue);
               return true;
             });
   }
 
-  private void complete(VersionedKeyValue keyValue, CurrentRows currentRows) {
-    byte[] record = KeyCodec.record(keyValue);
-    put(KeyCodec.versionKey(keyValue.key(), keyValue.modRevision()), record);
-    byte[] current = currentRows.encode(keyValue);
-    if (current.length < record.length) {
-      put(KeyCodec.currentKey(keyValue.key()), current);
-    }
+  private void putVersionAndAttachment(VersionedKeyValue keyValue) {
+    put(KeyCodec.versionKey(keyValue.key(), keyValue.modRevision()), KeyCodec.record(keyValue));
     if (keyValue.leaseId() != 0) {
       // A backup does not record when a key was attached.
       put(

@@ -42,6 +42,7 @@ import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.storage.db.RocksSettings;
 import io.leasehold.raft.storage.keys.ApplyCache;
 import io.leasehold.raft.storage.keys.CurrentRows;
 import io.leasehold.raft.storage.keys.RevokedKeyCleaner;
@@ -147,6 +148,50 @@ class RestoredStateWriterTest {
     }
   }
 
+  /** Has the records of one state, and other changes of keys. */
+  private record Changes(StateSource state, ChangeList changes, boolean hasHistory)
+      implements StateSource {
+    @Override
+    public Summary summary() {
+      return state.summary();
+    }
+
+    @Override
+    public void forEachRecord(RecordVisitor visitor) throws IOException {
+      state.forEachRecord(visitor);
+    }
+
+    @Override
+    public void forEachChange(ChangeVisitor visitor) throws IOException {
+      changes.visit(visitor);
+    }
+  }
+
+  private interface ChangeList {
+    void visit(StateSource.ChangeVisitor visitor) throws IOException;
+  }
+
+  @Test
+  void largeValuesAreWrittenOnce() throws IOException {
+    // Within one memtable, a second write would replace the first.
+    int keys = 200;
+    ByteArray value = ByteArray.wrap(new byte[(int) (2 * RocksSettings.MEMTABLE_BYTES / keys)]);
+    ChangeList puts =
+        visitor -> {
+          for (int i = 0; i < keys; i++) {
+            ByteArray key = ByteArray.utf8("key " + i);
+            visitor.change(new KeyEvent.Put(new VersionedKeyValue(key, value, 1, 1, 1, 0)));
+          }
+        };
+    try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"));
+        StateCopy empty = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
+        Stream<Path> files =
+            Files.list(restored("large", new Changes(empty, puts, empty.hasHistory())))) {
+      assertThat(files.mapToLong(file -> file.toFile().length()).sum() / keys)
+          .isBetween((long) value.length(), value.length() * 11L / 10);
+    }
+  }
+
   @Test
   void keysAndLeasesAreAsTheyWereSaved() throws IOException {
     for (int seed = 1; seed <= 4; seed++) {
@@ -172,7 +217,7 @@ class RestoredStateWriterTest {
         try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
           assertThat(copy.summary().revision()).isEqualTo(machine.revision());
           one = restored("one-" + seed, copy);
-          other = restored("other-" + seed, copy);
+          other = restored("other-" + seed, new Changes(copy, copy::forEachChange, true));
         }
         long hash;
         try (RocksStateStore restored = RocksStateStore.open(other)) {
