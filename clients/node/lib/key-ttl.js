@@ -17,7 +17,8 @@ const newKeyLeaseId = () => `${(TTL_MARK << 32n) | (randomId() >> 31n)}`;
 async function revokeIfUnused(cluster, ID = "0") {
   if (BigInt(ID) >> 32n !== TTL_MARK) return;
   const answer = await cluster.request("/v3/lease/timetolive", { ID, keys: true }, SILENCE_SECONDS).catch(() => null);
-  if (answer && !answer.keys?.length) await cluster.request("/v3/lease/revoke", { ID }, SILENCE_SECONDS).catch(() => {});
+  if (answer && !answer.keys?.length)
+    await cluster.request("/v3/lease/revoke", { ID }, SILENCE_SECONDS).catch(() => {});
 }
 
 module.exports = { newKeyLeaseId, revokeIfUnused };

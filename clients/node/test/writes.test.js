@@ -72,7 +72,10 @@ withSandbox("a put whose lease ID is taken takes another, and leaves no unused l
     return send();
   });
   await sandbox.client.put("a", "1", { ttl });
-  assert.deepEqual([(await storedOf(`${sandbox.namespace}a`)).lease, await liveOf(granted)], [granted[1], [granted[1]]]);
+  assert.deepEqual(
+    [(await storedOf(`${sandbox.namespace}a`)).lease, await liveOf(granted)],
+    [granted[1], [granted[1]]],
+  );
 });
 
 withSandbox("a conditional write happens only if the key is as it was read", async ({ client, namespace }) => {

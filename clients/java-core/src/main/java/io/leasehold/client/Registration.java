@@ -153,8 +153,15 @@ public final class Registration implements AutoCloseable {
         // Writes under this session's older leases precede the known revision; another client's
         // follow it.
         known(0, incarnation, entry.modRevision());
+      } else if (hasReplacedValue(entry)) {
+        write();
       }
     }
+  }
+
+  /** A delayed attempt of an earlier write can arrive after an update. */
+  private synchronized boolean hasReplacedValue(KeyEntry entry) {
+    return entry.modRevision() > knownRevision && !entry.value().equals(value);
   }
 
   private synchronized boolean isNewIncarnation(long incarnation) {

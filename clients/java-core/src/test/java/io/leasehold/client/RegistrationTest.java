@@ -145,6 +145,15 @@ final class RegistrationTest {
   }
 
   @Test
+  void anUpdateIsWrittenAgainAfterADelayedCopyOfAnEarlierWrite() {
+    Registration registration = register();
+    registration.update("b");
+    cluster.member.put(KEY, "a", leaseOfKey());
+    cluster.settle();
+    assertThat(valueOfKey()).isEqualTo("b");
+  }
+
+  @Test
   void theLastOfManyValuesIsWrittenLast() {
     Registration registration = register();
     cluster.fallSilent();

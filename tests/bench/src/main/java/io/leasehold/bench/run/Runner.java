@@ -37,7 +37,10 @@ final class Runner implements ColumnRunner {
   private final PrintStream out;
   private final LoadEventLoops loops;
   private @Nullable BenchCluster cluster;
-  private @Nullable BenchMember leaderBeforePause;
+
+  /** The member that was warmed up as the leader; null until the first pause. */
+  private @Nullable BenchMember warmLeader;
+
   private String disk = "";
   private int failures;
 
@@ -82,6 +85,7 @@ final class Runner implements ColumnRunner {
 
   @Override
   public Measurement measure(Scenario scenario, int round) throws InterruptedException {
+    restoreWarmLeader();
     List<Measurement> results = new ArrayList<>();
     run(scenario, round, results::add, null);
     if (failures > 0) {
@@ -188,7 +192,7 @@ final class Runner implements ColumnRunner {
   @Override
   public void pause() {
     if (cluster != null) {
-      leaderBeforePause = cluster.leader();
+      warmLeader = warmLeader == null ? cluster.leader() : warmLeader;
       cluster.members().forEach(BenchMember::freeze);
     }
   }
@@ -198,10 +202,15 @@ final class Runner implements ColumnRunner {
     if (cluster != null) {
       cluster.members().forEach(BenchMember::thaw);
       cluster.awaitReady();
-      // The pause causes an election, and another member would have to compile the leader's code.
+    }
+  }
+
+  /** A pause causes an election, and another member would have to compile the leader's code. */
+  private void restoreWarmLeader() {
+    if (cluster != null && warmLeader != null) {
       BenchMember leader = cluster.leader();
-      if (leaderBeforePause != null && !leader.equals(leaderBeforePause)) {
-        leader.moveLeaderTo(leaderBeforePause);
+      if (!leader.equals(warmLeader)) {
+        leader.moveLeaderTo(warmLeader);
         cluster.awaitReady();
       }
     }
@@ -216,6 +225,7 @@ final class Runner implements ColumnRunner {
     if (cluster != null) {
       cluster.close();
       cluster = null;
+      warmLeader = null;
     }
   }
 

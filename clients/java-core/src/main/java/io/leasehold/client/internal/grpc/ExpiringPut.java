@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Writes a key on a new lease that is never renewed, and revokes the lease of the key's previous
  * such write. Serves one call, on any thread.
  *
- * <p>The upper half of the lease's ID is a fixed mark. All clients thus recognize a lease that
- * was granted for one key alone, and never revoke a lease that the user has attached.
+ * <p>The upper half of the lease's ID is a fixed mark. All clients thus recognize a lease that was
+ * granted for one key alone, and never revoke a lease that the user has attached.
  */
 public final class ExpiringPut {
   /** A lease is replaced if its ID is taken, or if it expires before the put arrives. */
