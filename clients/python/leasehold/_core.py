@@ -19,7 +19,7 @@ from ._locks import Locks
 from ._reads import Entry, Selection, instances_of
 from ._settings import Duration, Options, Settings, namespace_of
 from ._tasks import call_later, clock, spawn, spawn_quietly
-from ._threads import Inbox, Result, is_last_thread, new_loop, require_background, start_thread
+from ._threads import Inbox, Loop, Result, is_last_thread, require_background, start_thread
 from ._views import Observer
 from ._writes import Write, check_read
 
@@ -62,7 +62,7 @@ class Core:
         self._resources: set[Resource] = set()
         self._closed: Result[None] | None = None
         self._process = os.getpid()
-        self._loop = new_loop()
+        self._loop = Loop()
         self._inbox = Inbox(self._loop)
         _cores.add(self)
         start_thread("leasehold", self._run)

@@ -16,8 +16,7 @@ from typing import Any, Generic, TypeVar
 
 from ._errors import Error
 from ._eventlet import GreenSelector, has_eventlet
-from ._loop import Loop
-from ._tasks import wake_waiter
+from ._tasks import clock, wake_waiter
 
 T = TypeVar("T")
 
@@ -66,13 +65,22 @@ def is_last_thread() -> bool:
     return all(isinstance(it, _OwnThread) for it in others) and not (processes and processes.active_children())
 
 
-def new_loop() -> Loop:
-    # A forked child would share the state of epoll with its parent.
-    selector = GreenSelector() if has_eventlet() else getattr(selectors, "PollSelector", selectors.SelectSelector)()
-    if _has_gevent():
-        # gevent's poll belongs to the thread that has created it.
-        vars(selector)["_selector"] = original("select", "poll")()
-    return Loop(selector)
+class Loop(asyncio.SelectorEventLoop):
+    """Runs a client, by a clock that the program's tests cannot stop."""
+
+    def __init__(self) -> None:
+        # When it has last read its clock, which it does in each turn. Any thread may read this.
+        self.ran_at = clock()
+        # A forked child would share the state of epoll with its parent.
+        selector = GreenSelector() if has_eventlet() else getattr(selectors, "PollSelector", selectors.SelectSelector)()
+        if _has_gevent():
+            # gevent's poll belongs to the thread that has created it.
+            vars(selector)["_selector"] = original("select", "poll")()
+        super().__init__(selector)
+
+    def time(self) -> float:
+        self.ran_at = clock()
+        return self.ran_at
 
 
 def _is_own_thread() -> bool:

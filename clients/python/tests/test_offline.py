@@ -19,7 +19,6 @@ from leasehold._attempts import Attempts
 from leasehold._batches import Batches
 from leasehold._http import FAILURES, Connection, Member, Response
 from leasehold._settings import Settings
-from leasehold._threads import new_loop
 
 
 async def parse(data):
@@ -144,20 +143,3 @@ class TestingTest(unittest.TestCase):
         with mock.patch("sys.platform", "win32"), mock.patch.dict("os.environ", LEASE_TEST_ENDPOINTS="", PATH=""):
             start = leasehold.testing.cluster().__enter__
             self.assertRaisesRegex(leasehold.Error, "Windows.*Testcontainers.*LEASE_TEST_ENDPOINTS", start)
-
-
-class LoopTest(unittest.TestCase):
-    def test_a_chain_keeps_its_order_survives_a_failure_and_lets_timers_run(self):
-        loop, seen = new_loop(), []
-        self.addCleanup(loop.close)
-        loop.set_exception_handler(lambda _, context: seen.append(type(context["exception"])))
-
-        def spin():
-            loop.call_soon(spin)
-
-        loop.call_soon(lambda: loop.call_soon(seen.append, "last"))
-        loop.call_soon(seen.append, "cancelled").cancel()
-        loop.call_soon(int, "no number")
-        loop.call_soon(spin)
-        loop.run_until_complete(asyncio.sleep(0.01))
-        self.assertEqual(seen, [ValueError, "last"])
