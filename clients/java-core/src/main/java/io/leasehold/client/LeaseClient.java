@@ -482,7 +482,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
       }
     }
 
-    /** Sets the total timeout of a request, across all members; 10 s by default. */
+    /** Sets the timeout of a request across all members, without its wait in the queue; 10 s by default. */
     public Builder requestTimeout(Duration timeout) {
       requestTimeout = Waits.requirePositive("requestTimeout", timeout);
       return this;

@@ -159,9 +159,9 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  /** A delayed attempt of an earlier write can arrive after an update. */
+  /** An attempt of an earlier write that got no response can arrive after an update. */
   private synchronized boolean hasReplacedValue(KeyEntry entry) {
-    return entry.modRevision() > knownRevision && !entry.value().equals(value);
+    return context.keys().writesInDoubt() > 0 && entry.modRevision() > knownRevision && !entry.value().equals(value);
   }
 
   private synchronized boolean isNewIncarnation(long incarnation) {

@@ -85,11 +85,20 @@ final class ManyCallsTest {
 
   @Test
   void writesToAFrozenMemberDoNotBlockTheQueueUntilTheirTimeout() {
-    cluster.always(Kind.COMMIT, request -> {});
-    List<CompletableFuture<?>> unused = start(WINDOW, this::put);
+    CompletableFuture<Long> frozen = new CompletableFuture<>();
+    cluster.always(
+        Kind.COMMIT,
+        request -> {
+          frozen.complete(request.call().memberId);
+          if (frozen.join() != request.call().memberId) {
+            request.serve();
+          }
+        });
+    List<CompletableFuture<?>> puts = start(BURST, this::put);
     CompletableFuture<?> read = get(0);
     cluster.pass(Duration.ofSeconds(3));
     assertThat(read).isCompleted();
+    assertThat(puts.subList(WINDOW, BURST)).allSatisfy(put -> assertThat(put).isCompleted());
   }
 
   @Test
@@ -98,7 +107,7 @@ final class ManyCallsTest {
     cluster.script(Kind.COMMIT).addAll(Collections.nCopies(WINDOW - 1, request -> {}));
     List<CompletableFuture<?>> unused = start(BURST, this::put);
     cluster.pass(Duration.ofSeconds(5));
-    assertThat(cluster.asked(Kind.COMMIT)).as("one more for each answer").isEqualTo(WINDOW + 2);
+    assertThat(cluster.asked(Kind.COMMIT)).as("two more for each answer").isEqualTo(WINDOW + 2 + 4);
   }
 
   @Test
@@ -106,6 +115,15 @@ final class ManyCallsTest {
     cluster.fallSilent();
     Bytes value = Bytes.copyOf(new byte[1_000_000]);
     List<CompletableFuture<?>> unused = start(5, i -> keys.putAsync(Bytes.of("k"), value, 0));
+    assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(2);
+  }
+
+  @Test
+  void largeValuesWithATtlAreSentFewAtATime() {
+    cluster.always(Kind.COMMIT, request -> {});
+    Bytes value = Bytes.copyOf(new byte[500_000]);
+    List<CompletableFuture<?>> unused = start(5, i -> keys.putAsync(Bytes.of("k"), value, TTL));
+    cluster.settle();
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(2);
   }
 

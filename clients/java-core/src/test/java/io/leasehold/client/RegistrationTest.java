@@ -147,10 +147,24 @@ final class RegistrationTest {
   @Test
   void anUpdateIsWrittenAgainAfterADelayedCopyOfAnEarlierWrite() {
     Registration registration = register();
+    CompletableFuture<Request> delayed = new CompletableFuture<>();
+    cluster.script(Kind.COMMIT).add(delayed::complete);
     registration.update("b");
-    cluster.member.put(KEY, "a", leaseOfKey());
+    registration.update("c");
+    cluster.pass(Duration.ofSeconds(4));
+    assertThat(valueOfKey()).isEqualTo("c");
+    delayed.join().serve();
     cluster.settle();
-    assertThat(valueOfKey()).isEqualTo("b");
+    assertThat(valueOfKey()).isEqualTo("c");
+    assertThat(cluster.entry(KEY).orElseThrow().version()).as("a, b, c, b, c").isEqualTo(5);
+  }
+
+  @Test
+  void aValueThatAnOperatorWritesUnderTheSameLeaseStays() {
+    Registration unused = register();
+    cluster.member.put(KEY, "drained", leaseOfKey());
+    cluster.settle();
+    assertThat(valueOfKey()).isEqualTo("drained");
   }
 
   @Test

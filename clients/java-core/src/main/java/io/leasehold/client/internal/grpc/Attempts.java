@@ -96,13 +96,18 @@ final class Attempts<Q, A> implements CallQueue.Call {
   }
 
   CompletableFuture<Answered<A>> start(Calls.Lane lane) {
+    return start(lane, settings.requestTimeout().toNanos());
+  }
+
+  /** The timeout applies to a request that does not wait in the queue. */
+  CompletableFuture<Answered<A>> start(Calls.Lane lane, long timeoutNanos) {
     this.lane = lane;
     calls.endWithClient(result, lane, this::endAsClosed);
     var unused = result.whenComplete((answer, failure) -> open.forEach(Answer::cancel));
     if (lane == Calls.Lane.QUEUED && !calls.refuses(lane)) {
       calls.queue.add(this);
     } else {
-      send(settings.requestTimeout().toNanos());
+      send(timeoutNanos);
     }
     return result;
   }
@@ -131,6 +136,14 @@ final class Attempts<Q, A> implements CallQueue.Call {
                 result.completeExceptionally(e);
               }
             });
+  }
+
+  @Override
+  public void leaveSilentMember() {
+    // Any other request moves on by itself when its attempt becomes slow.
+    if (repeat == Repeat.NEVER) {
+      open.forEach(attempt -> endpoints.leave(attempt.endpoint));
+    }
   }
 
   private void next() {

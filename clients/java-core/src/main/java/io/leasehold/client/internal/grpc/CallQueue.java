@@ -6,7 +6,9 @@ import io.leasehold.client.UnavailableException;
 import io.leasehold.client.internal.CallFutures;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +28,7 @@ final class CallQueue {
   private static final int WINDOW_MAX = 256;
 
   /** Each faster answer widens the window by one call, and each other end of a call narrows it. */
-  private static final long FAST_NANOS = Attempts.ATTEMPT_MAX.toNanos() / 2;
+  private static final long FAST_NANOS = Attempts.ATTEMPT_MAX.toNanos();
 
   /** Fits the memory for requests on a member's smallest heap. One larger request is sent alone. */
   private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
@@ -47,6 +49,9 @@ final class CallQueue {
 
     /** Starts the first attempt. Must not block. */
     void send(long timeoutNanos);
+
+    /** Makes later calls avoid the member that has not answered this one. */
+    void leaveSilentMember();
   }
 
   private final Platform platform;
@@ -191,16 +196,20 @@ final class CallQueue {
   }
 
   /**
-   * Stops counting calls to a silent member, so that its writes do not keep reads from the other
+   * Leaves a silent member and stops counting its calls, so that its writes do not keep later calls from the other
    * members. A member that is only slow gets no further calls.
    */
   private void checkSilence() {
+    List<Entry> silent = new ArrayList<>();
     synchronized (this) {
       isCheckPlanned = false;
       while (!inFlight.isEmpty() && platform.clock().nanoTime() - silentAtNanos() >= 0) {
-        release(inFlight.iterator().next());
+        Entry oldest = inFlight.iterator().next();
+        silent.add(oldest);
+        release(oldest);
       }
     }
+    silent.forEach(entry -> entry.call.leaveSilentMember());
     sendWaiting();
   }
 }

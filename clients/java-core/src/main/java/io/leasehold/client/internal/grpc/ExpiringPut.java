@@ -11,6 +11,7 @@ import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.grpc.Calls.Lane;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import io.leasehold.client.internal.protocol.LockKey;
@@ -40,6 +41,10 @@ public final class ExpiringPut {
   private final LongSupplier random;
   private final Function<CallFailure, RuntimeException> exception;
 
+  private final CompletableFuture<PutResponse> result = new CompletableFuture<>();
+  private volatile long firstTimeoutNanos;
+  private volatile CallQueue.@Nullable Call latestRequest;
+
   /** The failure of the latest grant or put; null if the client itself has ended that call. */
   private final AtomicReference<@Nullable CallFailure> lastFailure = new AtomicReference<>();
 
@@ -64,26 +69,62 @@ public final class ExpiringPut {
    * Returns a direct future of the response, which has the previous entry if the put asks for it.
    */
   public CompletableFuture<PutResponse> start() {
-    return write(Lane.QUEUED, LEASES_MAX)
-        .thenCompose(
-            response ->
-                revokeIfUnused(response.getPrevKv().getLease())
-                    .thenApply(
-                        done ->
-                            put.getPrevKv()
-                                ? response
-                                : response.toBuilder().clearPrevKv().build()));
+    calls.queue.add(new Turn());
+    return result;
   }
 
-  /** Only the first request waits for its turn, since the TTL runs from the grant on. */
-  private CompletableFuture<PutResponse> write(Lane lane, int leasesLeft) {
+  /** Takes one turn for all requests, since the TTL runs from the grant on. */
+  private final class Turn implements CallQueue.Call {
+    @Override
+    public CompletableFuture<?> result() {
+      return result;
+    }
+
+    @Override
+    public int requestBytes() {
+      // The response has the previous value, which is likely to be as large.
+      return 2 * put.getSerializedSize();
+    }
+
+    @Override
+    public void send(long timeoutNanos) {
+      firstTimeoutNanos = timeoutNanos;
+      var unused =
+          write(LEASES_MAX)
+              .thenCompose(ExpiringPut.this::revokeReplacedLease)
+              .whenComplete(
+                  (response, failure) -> {
+                    if (failure == null) {
+                      result.complete(response);
+                    } else {
+                      result.completeExceptionally(CallFutures.unwrapped(failure));
+                    }
+                  });
+    }
+
+    @Override
+    public void leaveSilentMember() {
+      CallQueue.Call request = latestRequest;
+      if (request != null) {
+        request.leaveSilentMember();
+      }
+    }
+  }
+
+  private CompletableFuture<PutResponse> revokeReplacedLease(PutResponse response) {
+    return revokeIfUnused(response.getPrevKv().getLease())
+        .thenApply(
+            done -> put.getPrevKv() ? response : response.toBuilder().clearPrevKv().build());
+  }
+
+  private CompletableFuture<PutResponse> write(int leasesLeft) {
     long leaseId = (LockKey.TTL_MARK << Integer.SIZE) | (random.getAsLong() & RANDOM_BITS);
     LeaseGrantRequest grant =
         LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds).build();
     PutRequest leased = put.toBuilder().setLease(leaseId).setPrevKv(true).build();
     // A lost grant leaves no doubt about the key, so it is repeated and reported like a read.
-    return send(LeaseGrpc.getLeaseGrantMethod(), grant, Repeat.READ, lane)
-        .thenCompose(granted -> send(KVGrpc.getPutMethod(), leased, Repeat.NEVER, Lane.IMMEDIATE))
+    return send(LeaseGrpc.getLeaseGrantMethod(), grant, Repeat.READ)
+        .thenCompose(granted -> send(KVGrpc.getPutMethod(), leased, Repeat.NEVER))
         .exceptionallyCompose(failure -> recover(failure, leaseId, leasesLeft - 1));
   }
 
@@ -98,7 +139,7 @@ public final class ExpiringPut {
         .thenCompose(
             done ->
                 needsNewLease && leasesLeft > 0
-                    ? write(Lane.IMMEDIATE, leasesLeft)
+                    ? write(leasesLeft)
                     : failedFuture(thrown));
   }
 
@@ -121,14 +162,18 @@ public final class ExpiringPut {
   }
 
   private <Q, A> CompletableFuture<A> send(
-      MethodDescriptor<Q, A> method, Q request, Repeat repeat, Lane lane) {
+      MethodDescriptor<Q, A> method, Q request, Repeat repeat) {
     Function<CallFailure, RuntimeException> recorded =
         failure -> {
           lastFailure.set(failure);
           return exception.apply(failure);
         };
-    return new Attempts<>(calls, method, request, repeat, null, recorded)
-        .start(lane)
+    Attempts<Q, A> attempts = new Attempts<>(calls, method, request, repeat, null, recorded);
+    // The grant gets what the queue has left of the timeout.
+    long timeoutNanos = latestRequest == null ? firstTimeoutNanos : calls.settings.requestTimeout().toNanos();
+    latestRequest = attempts;
+    return attempts
+        .start(Lane.IMMEDIATE, timeoutNanos)
         .thenApply(Calls.Answered::answer);
   }
 }

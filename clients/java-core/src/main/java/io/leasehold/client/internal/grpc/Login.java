@@ -348,10 +348,10 @@ public final class Login {
             @Override
             public void onMessage(A message) {
               Token used = credentials.used;
-              if (used != null && used.text == null && isRefusedWatch(message)) {
+              if (used != null && needsLogin(message, used)) {
                 isLoggedOut = true;
                 forget(used);
-                CallWithToken.this.cancel("the member wants a user", null);
+                CallWithToken.this.cancel("the member wants a login", null);
               } else {
                 super.onMessage(message);
               }
@@ -366,11 +366,14 @@ public final class Login {
     }
 
     /** Members reject a watch with a message, because its stream may carry other watches. */
-    private static boolean isRefusedWatch(Object message) {
-      return message instanceof WatchResponse answer
-          && answer.getCanceled()
-          && (answer.getCancelReason().contains(NO_USER)
-              || answer.getCancelReason().contains(DENIED));
+    private static boolean needsLogin(Object message, Token used) {
+      if (!(message instanceof WatchResponse answer) || !answer.getCanceled()) {
+        return false;
+      }
+      String reason = answer.getCancelReason();
+      return used.text == null
+          ? reason.contains(NO_USER) || reason.contains(DENIED)
+          : reason.contains(VOID);
     }
 
     private Status judged(Status status) {

@@ -6,25 +6,25 @@ import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Answers each request for a watcher, and counts them. Refuses watchers, not calls, as members do.
  */
 final class FakeWatches extends WatchGrpc.WatchImplBase {
   final AtomicInteger requests = new AtomicInteger();
-  private final BooleanSupplier refuses;
+  private final Supplier<String> refusal;
 
   /**
-   * @param refuses whether the watchers of a new call lack a user
+   * @param refusal why the watchers of a new call are refused; empty if they are not
    */
-  FakeWatches(BooleanSupplier refuses) {
-    this.refuses = refuses;
+  FakeWatches(Supplier<String> refusal) {
+    this.refusal = refusal;
   }
 
   @Override
   public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
-    boolean isRefused = refuses.getAsBoolean();
+    String reason = refusal.get();
     return new StreamObserver<>() {
       @Override
       public void onNext(WatchRequest request) {
@@ -41,8 +41,8 @@ final class FakeWatches extends WatchGrpc.WatchImplBase {
             WatchResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(5))
                 .setCreated(true)
-                .setCanceled(isRefused)
-                .setCancelReason(isRefused ? "etcdserver: user name is empty" : "")
+                .setCanceled(!reason.isEmpty())
+                .setCancelReason(reason)
                 .build());
       }
 

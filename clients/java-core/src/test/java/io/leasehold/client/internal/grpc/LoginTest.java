@@ -150,10 +150,18 @@ final class LoginTest {
             .addService(new Users())
             .addService(new Keys())
             .addService(
-                new FakeWatches(() -> isEnabled && tokens.get(tokens.size() - 1).equals("null")))
+                new FakeWatches(this::refusalOfWatchers))
             .intercept(new Checks())
             .build()
             .start();
+  }
+
+  private String refusalOfWatchers() {
+    String token = tokens.get(tokens.size() - 1);
+    if (!isEnabled || token.equals(good)) {
+      return "";
+    }
+    return token.equals("null") ? "etcdserver: user name is empty" : "etcdserver: invalid auth token";
   }
 
   private LeaseClient client(String password) {
@@ -303,6 +311,17 @@ final class LoginTest {
       isEnabled = true;
       Watcher watcher = client.watches().watch(KeyRange.of(KEY), 0, event -> {});
       assertThat(tokens).containsExactly("null", "null", "ann2");
+      watcher.close();
+    }
+  }
+
+  @Test
+  void watchWithAVoidTokenLogsInAgain() {
+    try (LeaseClient client = client("right")) {
+      put(client);
+      changePassword("right");
+      Watcher watcher = client.watches().watch(KeyRange.of(KEY), 0, event -> {});
+      assertThat(tokens).containsExactly("ann1", "ann1", "ann2");
       watcher.close();
     }
   }
