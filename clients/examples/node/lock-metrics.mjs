@@ -8,14 +8,14 @@ const holds = new Histogram({ name: "lock_held_seconds", help: "Time for which a
 
 /** @param {import("leasehold").LockEvent} event */
 function record({ name, waited, held, outcome }) {
-  const lock = name.split("/")[0]; // One time series for all orders.
+  const lock = name.split("-")[0]; // One time series for all orders.
   waits.observe({ lock, outcome }, waited);
   if (held !== null) holds.observe({ lock, outcome }, held);
 }
 
 const client = await connect(undefined, { onLock: record });
 try {
-  await client.withLock("orders/42", () => client.tryLock("orders/42")); // The try fails, because the lock is taken.
+  await client.withLock("order-42", () => client.tryLock("order-42")); // The try fails, because the lock is taken.
 } finally {
   await client.close();
 }

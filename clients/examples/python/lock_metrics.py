@@ -9,13 +9,13 @@ holds = Histogram("lock_held_seconds", "Time for which a lock was held", ["lock"
 
 
 def record(event: leasehold.LockEvent) -> None:
-    lock = event.name.split("/")[0]  # One time series for all orders.
+    lock = event.name.split("-")[0]  # One time series for all orders.
     waits.labels(lock, event.outcome).observe(event.waited)
     if event.held is not None:
         holds.labels(lock, event.outcome).observe(event.held)
 
 
-with leasehold.connect(on_lock=record) as client, client.lock("orders/42"):
-    client.try_lock("orders/42")  # Fails, because the lock is taken.
+with leasehold.connect(on_lock=record) as client, client.lock("order-42"):
+    client.try_lock("order-42")  # Fails, because the lock is taken.
 
 print(generate_latest().decode())  # A service serves this text at /metrics.

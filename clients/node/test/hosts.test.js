@@ -65,6 +65,6 @@ test("the example records locks in Prometheus", () => {
   cpSync(`${PACKAGE}../examples/node/lock-metrics.mjs`, `${cwd}/metrics.mjs`);
   symlinkSync(`${PACKAGE}node_modules/prom-client`, `${cwd}/node_modules/prom-client`);
   const output = run("node metrics.mjs");
-  assert.match(output, /lock_wait_seconds_count{lock="orders",outcome="not_acquired"} 1/);
-  assert.match(output, /lock_held_seconds_count{lock="orders",outcome="released"} 1/);
+  assert.match(output, /lock_wait_seconds_count{lock="order",outcome="not_acquired"} 1/);
+  assert.match(output, /lock_held_seconds_count{lock="order",outcome="released"} 1/);
 });

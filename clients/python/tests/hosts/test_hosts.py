@@ -325,8 +325,8 @@ def test_a_child_that_is_forked_within_work_takes_its_own_locks(run):
 @pytest.mark.frameworks
 def test_the_example_records_locks_in_prometheus(run):
     output = run("import lock_metrics")
-    assert 'lock_wait_seconds_count{lock="orders",outcome="not_acquired"} 1' in output
-    assert 'lock_held_seconds_count{lock="orders",outcome="released"} 1' in output
+    assert 'lock_wait_seconds_count{lock="order",outcome="not_acquired"} 1' in output
+    assert 'lock_held_seconds_count{lock="order",outcome="released"} 1' in output
 
 
 @pytest.mark.parametrize("patch", PATCHES)

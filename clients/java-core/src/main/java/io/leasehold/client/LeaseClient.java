@@ -482,7 +482,10 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
       }
     }
 
-    /** Sets the timeout of a request across all members, without its wait in the queue; 10 s by default. */
+    /**
+     * Sets the timeout of a request across all members, without its wait in the queue; 10 s by
+     * default.
+     */
     public Builder requestTimeout(Duration timeout) {
       requestTimeout = Waits.requirePositive("requestTimeout", timeout);
       return this;

@@ -161,7 +161,9 @@ public final class Registration implements AutoCloseable {
 
   /** An attempt of an earlier write that got no response can arrive after an update. */
   private synchronized boolean hasReplacedValue(KeyEntry entry) {
-    return context.keys().writesInDoubt() > 0 && entry.modRevision() > knownRevision && !entry.value().equals(value);
+    return context.keys().writesInDoubt() > 0
+        && entry.modRevision() > knownRevision
+        && !entry.value().equals(value);
   }
 
   private synchronized boolean isNewIncarnation(long incarnation) {

@@ -196,8 +196,8 @@ final class CallQueue {
   }
 
   /**
-   * Leaves a silent member and stops counting its calls, so that its writes do not keep later calls from the other
-   * members. A member that is only slow gets no further calls.
+   * Leaves a silent member and stops counting its calls, so that its writes do not keep later calls
+   * from the other members. A member that is only slow gets no further calls.
    */
   private void checkSilence() {
     List<Entry> silent = new ArrayList<>();

@@ -113,8 +113,7 @@ public final class ExpiringPut {
 
   private CompletableFuture<PutResponse> revokeReplacedLease(PutResponse response) {
     return revokeIfUnused(response.getPrevKv().getLease())
-        .thenApply(
-            done -> put.getPrevKv() ? response : response.toBuilder().clearPrevKv().build());
+        .thenApply(done -> put.getPrevKv() ? response : response.toBuilder().clearPrevKv().build());
   }
 
   private CompletableFuture<PutResponse> write(int leasesLeft) {
@@ -137,10 +136,7 @@ public final class ExpiringPut {
         Failures.isLeaseNotFound(failure.status()) || Failures.isLeaseIdTaken(failure.status());
     return revokeIfUnused(leaseId)
         .thenCompose(
-            done ->
-                needsNewLease && leasesLeft > 0
-                    ? write(leasesLeft)
-                    : failedFuture(thrown));
+            done -> needsNewLease && leasesLeft > 0 ? write(leasesLeft) : failedFuture(thrown));
   }
 
   /** Never fails, because a lease that stays ends with its TTL. */
@@ -170,10 +166,9 @@ public final class ExpiringPut {
         };
     Attempts<Q, A> attempts = new Attempts<>(calls, method, request, repeat, null, recorded);
     // The grant gets what the queue has left of the timeout.
-    long timeoutNanos = latestRequest == null ? firstTimeoutNanos : calls.settings.requestTimeout().toNanos();
+    long timeoutNanos =
+        latestRequest == null ? firstTimeoutNanos : calls.settings.requestTimeout().toNanos();
     latestRequest = attempts;
-    return attempts
-        .start(Lane.IMMEDIATE, timeoutNanos)
-        .thenApply(Calls.Answered::answer);
+    return attempts.start(Lane.IMMEDIATE, timeoutNanos).thenApply(Calls.Answered::answer);
   }
 }

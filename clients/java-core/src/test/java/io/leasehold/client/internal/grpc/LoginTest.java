@@ -149,8 +149,7 @@ final class LoginTest {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Users())
             .addService(new Keys())
-            .addService(
-                new FakeWatches(this::refusalOfWatchers))
+            .addService(new FakeWatches(this::refusalOfWatchers))
             .intercept(new Checks())
             .build()
             .start();
@@ -161,7 +160,9 @@ final class LoginTest {
     if (!isEnabled || token.equals(good)) {
       return "";
     }
-    return token.equals("null") ? "etcdserver: user name is empty" : "etcdserver: invalid auth token";
+    return token.equals("null")
+        ? "etcdserver: user name is empty"
+        : "etcdserver: invalid auth token";
   }
 
   private LeaseClient client(String password) {
