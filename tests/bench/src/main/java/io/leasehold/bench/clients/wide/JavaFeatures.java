@@ -67,7 +67,7 @@ public final class JavaFeatures {
       case "put" -> () -> keys.put(KEY, value);
       case "put-with-ttl" -> () -> keys.put(KEY, value, TTL);
       case "conditional-put" -> () -> putIfUnchanged(value);
-      case "get" -> () -> keys.get(KEY).orElseThrow();
+      case "get" -> () -> cell.add(keys.get(KEY).orElseThrow().length());
       case "puts-at-once" -> () -> putAtOnce(cell);
       case "lock-behind-gets" -> () -> lockBehindGets(cell);
       case "read-prefix" -> () -> cell.add(keys.getPrefix(PREFIX).size());
@@ -148,7 +148,7 @@ public final class JavaFeatures {
   private Operation viewLookup(Cell cell) {
     KeyCache cache = cell.own(client.cache(PREFIX, entries -> {}));
     Bytes key = Bytes.of(PREFIX + 0);
-    return () -> cache.get(key).orElseThrow();
+    return () -> cell.add(cache.get(key).orElseThrow().value().size());
   }
 
   private Operation viewChange(Cell cell) {
