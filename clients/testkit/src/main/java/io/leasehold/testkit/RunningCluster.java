@@ -218,6 +218,7 @@ final class RunningCluster implements AutoCloseable {
       wires.close();
       members.forEach(LocalMember::halt);
     } finally {
+      ports.close();
       directory.close();
     }
   }
