@@ -227,8 +227,19 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- All tests here are integration tests. CheckoutTest has the name that the guide prints. -->
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <includes>
+            <include>**/*IT.java</include>
+            <include>**/CheckoutTest.java</include>
+          </includes>
           <environmentVariables>
             <!-- Ryuk, the startup checks and host detection would each pull an image. The tests stop their containers. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
