@@ -9,10 +9,10 @@ import java.util.Optional;
  * Provides a cluster-wide lock for many readers or one writer.
  *
  * <p>Fair: a reader waits for earlier writers, and a writer for all earlier readers and writers. So
- * a writer is not overtaken by readers that come later. The lock does not belong to a thread and is
- * not reentrant: a reader that also requests the write lock deadlocks. A thread that has a read
- * lock gets a second one only if that needs no wait. Otherwise {@link #read} throws an {@link
- * IllegalStateException}, and {@link #tryRead} returns empty at once.
+ * a writer is not overtaken by readers that come later. The lock is not reentrant, and any thread
+ * may release it. A thread that has a read lock gets a second one only if that needs no wait.
+ * Otherwise {@link #read} throws an {@link IllegalStateException}, and {@link #tryRead} returns
+ * empty at once.
  *
  * <p>A writer's {@link Hold#fencingToken} is larger than those of all writers and readers before
  * it. Readers that share the lock have different ones.
@@ -46,6 +46,7 @@ public final class DistributedReadWriteLock {
    * Acquires the write lock, waiting indefinitely. Close the result to release the lock.
    *
    * @throws LeaseLostException when the session's lease is lost
+   * @throws IllegalStateException if a read lock that this thread has taken is still held
    */
   public Hold write() throws InterruptedException {
     return Hold.await(session, writers);

@@ -102,6 +102,14 @@ public final class Hold implements AutoCloseable {
   private static Optional<Hold> take(Session session, WaitQueue queue, WaitTimeout timeout)
       throws InterruptedException {
     LockContext context = session.context();
+    if (queue.mode() == WaitQueue.Mode.WRITE
+        && timeout.isUnlimited()
+        && ReadLocks.isReading(context, queue)) {
+      throw new IllegalStateException(
+          "this thread holds a read lock of "
+              + queue.name()
+              + " and would wait for itself; release the read lock first, or call tryWrite if another thread releases it");
+    }
     boolean isRead = queue.mode() == WaitQueue.Mode.READ;
     boolean isNested = isRead && timeout.leftNanos() > 0 && ReadLocks.isReading(context, queue);
     LockSpec lock = session.lockSpec(queue, session.nextHold());

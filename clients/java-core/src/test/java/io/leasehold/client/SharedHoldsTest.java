@@ -64,6 +64,35 @@ final class SharedHoldsTest {
   }
 
   @Test
+  void aReaderDoesNotWaitForItsOwnReadLock() throws Exception {
+    DistributedReadWriteLock lock = session.readWriteLock("rw");
+    BackgroundCall<Hold> upgrading =
+        BackgroundCall.start(
+            () -> {
+              Hold reader = lock.read();
+              session.readWriteLock("other").write().close();
+              assertThatThrownBy(lock::write).hasMessageContaining("release the read lock first");
+              reader.close();
+              return lock.write();
+            });
+    assertThat(upgrading.get().isHeld()).isTrue();
+  }
+
+  @Test
+  void aLimitedWriteWaitsForAReadLockThatWasPassedToAnotherThread() throws Exception {
+    DistributedReadWriteLock lock = session.readWriteLock("rw");
+    Hold reader = lock.read();
+    BackgroundCall<Boolean> worker =
+        BackgroundCall.start(
+            () -> {
+              awaitWaiters(1);
+              return reader.release();
+            });
+    assertThat(lock.tryWrite(TTL)).isPresent();
+    assertThat(worker.get()).isTrue();
+  }
+
+  @Test
   void aWriterIsNotOvertakenByReadersThatComeLater() throws Exception {
     DistributedReadWriteLock lock = session.readWriteLock("rw");
     Hold early = lock.read();
