@@ -510,12 +510,9 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      * Sets the executor for listeners and future callbacks. The default is the client's own
      * threads. The client never shuts your executor down.
      *
-     * <p>The client falls back to its own threads if the executor rejects a task, or does not start
-     * a lease event within half a second. A busy executor therefore cannot hide the loss of a
-     * lease.
-     *
-     * <p>Do not pass an executor that runs tasks on the calling thread, such as {@code
-     * Runnable::run}: your callbacks would block the renewal of all leases.
+     * <p>The client falls back to its own threads if the executor rejects a task, runs it on the
+     * calling thread, or does not start a lease event within half a second. A busy executor
+     * therefore cannot hide the loss of a lease.
      */
     public Builder callbackExecutor(Executor executor) {
       callbacks = executor;

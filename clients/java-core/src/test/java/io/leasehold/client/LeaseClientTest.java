@@ -209,6 +209,25 @@ final class LeaseClientTest {
   }
 
   @Test
+  void anInlineExecutorRunsNoCallbackOnTheThreadsThatRenewLeases() {
+    CompletableFuture<String> listener = new CompletableFuture<>();
+    CompletableFuture<String> watcher = new CompletableFuture<>();
+    try (LeaseClient client = withoutCluster().callbackExecutor(Runnable::run).build()) {
+      keep(client, event -> listener.complete(Thread.currentThread().getName())).close();
+      Watcher unused =
+          client
+              .watches()
+              .watch(
+                  KeyRange.of("k"), 1, event -> watcher.complete(Thread.currentThread().getName()));
+    }
+    assertThat(listener)
+        .succeedsWithin(Duration.ofSeconds(20))
+        .asString()
+        .contains("-lease-events-");
+    assertThat(watcher).succeedsWithin(Duration.ofSeconds(20)).asString().contains("-callback-");
+  }
+
+  @Test
   void requestsThatWaitForTheirNextAttemptEndWithTheClient() {
     LeaseClient client = LeaseClient.connect("127.0.0.1:1");
     List<CompletableFuture<GrantedLease>> waiting = new ArrayList<>();

@@ -4,19 +4,15 @@ import io.leasehold.client.internal.time.MonotonicClock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs user callbacks on the user's executor or on the client's threads. Those threads also run
- * tasks that the executor rejects, as when it is full or closed. Any thread.
+ * tasks that the executor rejects, or would run on the calling thread. Any thread.
  *
  * <p>Lease events have dedicated threads, so that no busy listener or future delays the notice that
  * a lease is at risk or lost.
  */
 public final class Callbacks implements Workers {
-  private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
-
   private final @Nullable Executor given;
   private final CallbackThreads own;
   private final CallbackThreads waiting;
@@ -42,19 +38,8 @@ public final class Callbacks implements Workers {
   public void execute(Runnable task) {
     if (given == null) {
       own.execute(task);
-      return;
-    }
-    Once once = new Once(task);
-    try {
-      given.execute(once);
-    } catch (RuntimeException | Error e) {
-      if (once.hasBegun()) {
-        LOG.warn("a callback failed", e);
-      } else {
-        // Full, shut down, not started yet, or without a thread to spare.
-        LOG.debug("the given executor does not take a callback", e);
-        own.execute(once);
-      }
+    } else {
+      new Once(task).submit(given, own);
     }
   }
 

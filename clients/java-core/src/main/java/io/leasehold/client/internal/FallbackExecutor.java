@@ -5,16 +5,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Submits tasks to the user's executor, with a fallback for tasks that it rejects or does not start
- * within half a second. Each task runs once. Any thread.
+ * Submits tasks to the user's executor, with a fallback for tasks that it rejects, runs inline, or
+ * does not start within half a second. Each task runs once. Any thread.
  */
 final class FallbackExecutor implements Executor, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FallbackExecutor.class);
-
   /** A task is late if it has not started by the second check after submission. */
   private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -42,13 +38,7 @@ final class FallbackExecutor implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     Once once = new Once(task);
-    try {
-      given.execute(once);
-    } catch (RuntimeException | Error e) {
-      LOG.debug("the given executor does not take a callback", e);
-      reserve.execute(once);
-      return;
-    }
+    once.submit(given, reserve);
     if (!once.hasBegun() && !watch(once)) {
       reserve.execute(once);
     }
