@@ -9,6 +9,7 @@ import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -121,6 +122,22 @@ final class LockedCall {
                 context.executors().lockResults());
   }
 
+  /** Fails a stage whose hold is released before the stage completes, as blocking work fails. */
+  private static <T> CompletionStage<T> failIfReleasedEarly(Hold hold, CompletionStage<T> stage) {
+    CompletableFuture<T> work =
+        Objects.requireNonNull(stage, "the work returned null instead of a stage")
+            .toCompletableFuture();
+    CompletableFuture<Boolean> isEarly = hold.givenBack().thenApply(released -> !work.isDone());
+    return work.thenApply(
+        value -> {
+          if (isEarly.getNow(false)) {
+            throw hold.held()
+                .notSafe("the work had not ended; to release it, let the work's stage complete");
+          }
+          return value;
+        });
+  }
+
   private <T> void begin(
       Hold hold, Function<Hold, ? extends CompletionStage<T>> work, CompletableFuture<T> result) {
     HeldKey held = hold.held();
@@ -128,7 +145,8 @@ final class LockedCall {
       held.releaseInBackground();
       return;
     }
-    CompletableFuture<T> outcome = GuardedWork.start(held, enclosing, () -> work.apply(hold));
+    CompletableFuture<T> outcome =
+        GuardedWork.start(held, enclosing, () -> failIfReleasedEarly(hold, work.apply(hold)));
     var unused =
         outcome
             .handle((value, failure) -> true)

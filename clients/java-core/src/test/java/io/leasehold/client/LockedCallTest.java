@@ -159,6 +159,36 @@ final class LockedCallTest {
   }
 
   @Test
+  void aLaterStageReleasesWithoutWaitingForItselfAndTheLockOutlastsTheWork() {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    var result =
+        call(DEFAULTS)
+            .runAsync(
+                hold ->
+                    CompletableFuture.supplyAsync(hold::release, task -> new Thread(task).start())
+                        .thenAccept(released::complete)
+                        .thenCompose(done -> stage));
+    assertThat(released).succeedsWithin(SOON).isEqualTo(true);
+    assertThat(cluster.queue("l/")).hasSize(1);
+    stage.complete("done");
+    assertThatThrownBy(result::join)
+        .hasCauseInstanceOf(LeaseLostException.class)
+        .hasMessageContaining("let the work's stage complete");
+    assertThat(cluster.queue("l/")).isEmpty();
+  }
+
+  @Test
+  void aReleaseAfterTheStageHasCompletedDoesNotFailTheCall() {
+    var result = call(DEFAULTS).runAsync(this::work);
+    Hold hold = begun.join();
+    cluster.awaitThat("the call waits for the stage", () -> stage.getNumberOfDependents() == 1);
+    // The callback that was added last runs first, before the call sees the result.
+    var unused = stage.thenRun(hold::release);
+    stage.complete("done");
+    assertThat(result).succeedsWithin(SOON).isEqualTo("done");
+  }
+
+  @Test
   void asynchronousReleasesBlockNoThread() {
     AtomicInteger working = new AtomicInteger();
     var results =

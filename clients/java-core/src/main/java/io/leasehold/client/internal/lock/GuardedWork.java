@@ -7,7 +7,6 @@ import io.leasehold.client.LossReason;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -141,11 +140,7 @@ public final class GuardedWork {
       HeldKey held, EnclosingWork enclosing, Supplier<? extends CompletionStage<T>> task) {
     GuardedWork work = new GuardedWork(held, Kind.OWNS_HOLD, enclosing, null);
     CompletableFuture<T> stage =
-        CompletableFuture.runAsync(work::begin, Runnable::run)
-            .thenCompose(
-                begun ->
-                    Objects.requireNonNull(
-                        task.get(), "the work returned null instead of a stage"));
+        CompletableFuture.runAsync(work::begin, Runnable::run).thenCompose(begun -> task.get());
     work.worker = null;
     return stage.handle(
         (result, wrapped) -> {
@@ -235,6 +230,11 @@ public final class GuardedWork {
 
   private boolean isOnThisThread() {
     return Thread.currentThread().equals(worker);
+  }
+
+  /** Returns whether this is asynchronous work, other than a function that this thread is in. */
+  boolean isPendingStage() {
+    return scope == null && !isOnThisThread();
   }
 
   boolean wasAtRisk() {

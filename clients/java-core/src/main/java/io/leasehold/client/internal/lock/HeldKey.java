@@ -370,12 +370,20 @@ public final class HeldKey {
    * interrupted first, and has the lease's remaining time without renewals to stop. If the cluster
    * is unreachable, the deletion is retried in the background until the lease ends.
    *
+   * <p>Does not wait while asynchronous work is pending, since the caller may be one of its stages.
+   * The deletion still waits for that work.
+   *
    * @param isToWarn whether to log an earlier loss, for a caller that ignores the result
    * @return whether this was held until now; also false if the response to the deletion was lost
    *     and the retry was inconclusive
    */
   @CanIgnoreReturnValue
   public boolean release(boolean isToWarn) {
+    if (stops.hasPendingStage()) {
+      boolean isHeldHere = isHeld();
+      var unused = releaseAsync(isToWarn);
+      return isHeldHere;
+    }
     return WorkScope.shield(releaseAsync(isToWarn)::join);
   }
 

@@ -41,6 +41,10 @@ public final class Stops {
     works.remove(work);
   }
 
+  boolean hasPendingStage() {
+    return works.stream().anyMatch(GuardedWork::isPendingStage);
+  }
+
   /** Stops the current work and all later work. The key stays held. */
   public void request(Stop stop) {
     requested = stop;
