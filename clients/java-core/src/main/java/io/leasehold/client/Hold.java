@@ -292,7 +292,8 @@ public final class Hold implements AutoCloseable {
    * @throws LeaseLostException if this was lost first. The key may have been written just before
    *     the loss
    * @throws IllegalArgumentException if the key begins with the lock's name and a slash, where it
-   *     would block the lock's queue
+   *     would block the lock's queue. For a partition, also if it begins with the name of the
+   *     partitions and a slash
    */
   public void put(Bytes key, Bytes value) {
     held.writes().put(key, value);

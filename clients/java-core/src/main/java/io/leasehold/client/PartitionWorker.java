@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.client.internal.Waits;
 import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
@@ -32,6 +33,7 @@ final class PartitionWorker {
 
   private final LockContext context;
   private final OwnedLease lease;
+  private final String name;
   private final String lock;
   private final int partition;
   private final PartitionConsumer consumer;
@@ -45,12 +47,13 @@ final class PartitionWorker {
   PartitionWorker(
       LockContext context,
       OwnedLease lease,
-      String lock,
+      String name,
       int partition,
       PartitionConsumer consumer) {
     this.context = context;
     this.lease = lease;
-    this.lock = lock;
+    this.name = name;
+    this.lock = name + "/" + PartitionMap.LOCKS + partition;
     this.partition = partition;
     this.consumer = consumer;
   }
@@ -81,6 +84,7 @@ final class PartitionWorker {
 
   private void startThread(HeldKey key) {
     held = key;
+    key.writes().excludePartitions(name);
     Thread thread =
         key.context()
             .executors()

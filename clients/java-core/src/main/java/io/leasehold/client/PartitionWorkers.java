@@ -1,7 +1,6 @@
 package io.leasehold.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.client.internal.CallbackThreads;
 import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.Retry;
@@ -54,9 +53,7 @@ final class PartitionWorkers {
     if (workers.containsKey(number) || isPostponed(number)) {
       return;
     }
-    PartitionWorker worker =
-        new PartitionWorker(
-            context, lease, name + "/" + PartitionMap.LOCKS + number, number, consumer);
+    PartitionWorker worker = new PartitionWorker(context, lease, name, number, consumer);
     workers.put(number, worker);
     var unused =
         worker

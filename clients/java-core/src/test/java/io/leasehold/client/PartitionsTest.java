@@ -92,6 +92,19 @@ final class PartitionsTest {
   }
 
   @Test
+  void aConsumerCannotPutKeysUnderThePrefixOfThePartitions() {
+    awaitEven(start("a"));
+    Hold hold = consuming.get(0);
+    for (String suffix : List.of("offset-0", "partitions/1/offset")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> hold.put("p/" + suffix, "7"))
+          .withMessageEndingWith("choose a key such as p.data/" + suffix);
+      hold.put("p.data/" + suffix, "7");
+    }
+    assertThat(cluster.queue("p.data/")).hasSize(2);
+  }
+
+  @Test
   void aJoinAndALeaveMoveOnlyTheShareOfThatInstance() {
     Partitions a = start("a");
     Partitions b = start("b");

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes lasting keys on the condition that the cluster still has a lock's key. Any thread; blocks.
@@ -42,8 +43,16 @@ public final class ConfirmedWrites {
   /** A put that is repeated must not follow another thread's put. */
   private final ReentrantLock turn = new ReentrantLock(true);
 
+  /** The name of the partitions to which the lock belongs; null for other locks. */
+  private volatile @Nullable String partitions;
+
   ConfirmedWrites(HeldKey held) {
     this.held = held;
+  }
+
+  /** Makes {@link #put} refuse the keys that all instances of these partitions cache and parse. */
+  public void excludePartitions(String name) {
+    partitions = name;
   }
 
   /** Writes a key, and waits through outages for as long as the lock is held. */
@@ -79,6 +88,12 @@ public final class ConfirmedWrites {
 
   private void check(Bytes key) {
     held.context().keys().keptKeys().requireNotKept(key);
+    String group = partitions;
+    if (group != null && key.startsWith(Bytes.of(group + "/"))) {
+      throw new IllegalArgumentException(
+          "the key %s is under the prefix of the partitions %s; choose a key such as %s.data/%s"
+              .formatted(key, group, group, key.text().substring(group.length() + 1)));
+    }
     Bytes name = held.name();
     Bytes slash = Bytes.of("/");
     if (key.startsWith(name.plus(slash))
