@@ -69,6 +69,7 @@
               <exclude>io.leasehold.client.Hold#runOnce(java.lang.String,io.leasehold.client.HeldWork)</exclude>
               <exclude>io.leasehold.client.DistributedLock#beginRun(java.lang.String)</exclude>
               <exclude>io.leasehold.client.NamedRun#earlier()</exclude>
+              <exclude>io.leasehold.client.NamedRun#nameOf(java.time.temporal.ChronoUnit,java.time.ZonedDateTime)</exclude>
               <exclude>io.leasehold.client.NamedRun#record()</exclude>
               <exclude>io.leasehold.client.NamedRun#record(java.time.Duration)</exclude>
             </excludes>

@@ -124,6 +124,10 @@
               <exclude>io.leasehold.spring.boot.Locked#guardsDatabase()</exclude>
               <exclude>io.leasehold.spring.boot.Locked#skipIfBusy()</exclude>
               <exclude>io.leasehold.spring.boot.Locked#value()</exclude>
+              <!-- Removed in this release. Delete these lines once the baseline lacks them. -->
+              <exclude>io.leasehold.spring.boot.ClusterCheck</exclude>
+              <exclude>io.leasehold.spring.boot.LeaseholdProperties#LeaseholdProperties(java.util.List,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.time.Duration,java.time.Duration,io.leasehold.spring.boot.LeaseholdProperties$Ssl,io.leasehold.spring.boot.LeaseholdProperties$Locks)</exclude>
+              <exclude>io.leasehold.spring.boot.LeaseholdProperties#LeaseholdProperties(java.util.List,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.time.Duration,java.time.Duration,io.leasehold.spring.boot.LeaseholdProperties$Ssl,io.leasehold.spring.boot.LeaseholdProperties$Locks,java.lang.Boolean)</exclude>
             </excludes>
           </parameter>
         </configuration>

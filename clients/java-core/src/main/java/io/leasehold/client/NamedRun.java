@@ -15,8 +15,6 @@ import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.WorkScope;
 import java.time.Duration;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names the runs of a job, and checks and records one run for {@link Hold#once}, so that other
- * hosts skip it. Not thread-safe.
+ * Checks and records one run for {@link Hold#once}, so that other hosts skip it. Not thread-safe.
  */
 public final class NamedRun {
   private static final Logger LOG = LoggerFactory.getLogger(NamedRun.class);
@@ -147,26 +144,6 @@ public final class NamedRun {
         Thread.currentThread().interrupt();
       }
     }
-  }
-
-  /**
-   * Returns a run name for the minute, hour or day that contains the given time, or begins within 5
-   * seconds. A day is named by its local date. Read the time before you wait for the lock. If a
-   * delay could push the job past midnight, use {@link RunSchedule}.
-   */
-  public static String nameOf(ChronoUnit period, ZonedDateTime time) {
-    ZonedDateTime due = time.plus(RunSchedule.EARLY_MAX);
-    ZonedDateTime scheduled =
-        switch (period) {
-          case MINUTES, HOURS -> due.withZoneSameInstant(ZoneOffset.UTC).truncatedTo(period);
-          case DAYS -> due.truncatedTo(period);
-          default ->
-              throw new IllegalArgumentException(
-                  "the period must be a minute, an hour or a day: " + period);
-        };
-    String name =
-        period == ChronoUnit.DAYS ? scheduled.toLocalDate().toString() : scheduled.toString();
-    return ScheduledNames.note(name, period.getDuration(), scheduled.toInstant(), time.toInstant());
   }
 
   /**

@@ -8,6 +8,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
@@ -37,7 +38,7 @@ public final class RunSchedule {
   private static final Duration WEEK = Duration.ofDays(7);
 
   /** A timer may fire this early, but by no more than a tenth of the period. */
-  static final Duration EARLY_MAX = Duration.ofSeconds(5);
+  private static final Duration EARLY_MAX = Duration.ofSeconds(5);
 
   private static final LocalDateTime A_MONDAY = LocalDateTime.parse("1970-01-05T00:00");
   private static final Map<String, ChronoUnit> UNITS =
@@ -56,7 +57,7 @@ public final class RunSchedule {
 
   private final ZoneId zone;
 
-  /** Set if the names are those of {@link NamedRun#nameOf}. */
+  /** Set if the names are those of {@link #plainNameAt}. */
   private final @Nullable ChronoUnit plainUnit;
 
   private RunSchedule(
@@ -70,7 +71,7 @@ public final class RunSchedule {
   /**
    * Returns a schedule with the given period. By default, periods count from midnight in the
    * system's time zone, and weeks start on Monday. Unless you call {@link #from} or {@link
-   * #zone(ZoneId)}, runs of a minute, hour or day are named by {@link NamedRun#nameOf}.
+   * #zone(ZoneId)}, a daily run is named by its local date, and hours count in UTC.
    *
    * @param period {@code minute}, {@code hour}, {@code day}, {@code week}, or a time that divides a
    *     day, such as {@code 15m} or {@code 6h}
@@ -147,7 +148,7 @@ public final class RunSchedule {
    */
   public String runNameAt(Instant time) {
     if (plainUnit != null) {
-      return NamedRun.nameOf(plainUnit, time.atZone(zone));
+      return plainNameAt(plainUnit, time);
     }
     Duration early = Collections.min(List.of(EARLY_MAX, period.dividedBy(10)));
     Instant scheduled = latestUpTo(time.plus(early).truncatedTo(ChronoUnit.SECONDS));
@@ -162,6 +163,15 @@ public final class RunSchedule {
    */
   public static String runNameOf(String job, Instant scheduled) {
     return ScheduledNames.note(scheduled.atZone(ZoneOffset.UTC) + " " + job, job, scheduled, false);
+  }
+
+  /** Names the minute, hour or local day that contains a time, or begins within 5 seconds. */
+  private String plainNameAt(ChronoUnit unit, Instant time) {
+    boolean isDaily = unit == ChronoUnit.DAYS;
+    ZonedDateTime scheduled =
+        time.plus(EARLY_MAX).atZone(isDaily ? zone : ZoneOffset.UTC).truncatedTo(unit);
+    String name = isDaily ? scheduled.toLocalDate().toString() : scheduled.toString();
+    return ScheduledNames.note(name, period, scheduled.toInstant(), time);
   }
 
   private Instant latestUpTo(Instant time) {

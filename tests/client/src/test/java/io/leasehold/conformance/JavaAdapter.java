@@ -12,8 +12,8 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LockHolder;
 import io.leasehold.client.LockOptions;
-import io.leasehold.client.NamedRun;
 import io.leasehold.client.Priority;
+import io.leasehold.client.RunSchedule;
 import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.ServiceRegistry;
 import io.leasehold.client.ServiceView;
@@ -23,12 +23,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -128,9 +124,7 @@ public final class JavaAdapter {
         return run.get();
       }
       case "period" -> {
-        return NamedRun.nameOf(
-            ChronoUnit.valueOf(name.toUpperCase(Locale.ROOT) + "S"),
-            ZonedDateTime.now(ZoneId.systemDefault()));
+        return RunSchedule.every(name).runName();
       }
       case "connect", "sql", "fence", "begin", "end" -> {
         return sql.answer(words);

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.style.ToStringCreator;
 
@@ -39,59 +38,8 @@ public record LeaseholdProperties(
     @DefaultValue Locks locks,
     @Nullable Boolean allowUnfencedDatabases,
     @Nullable String passwordFile) {
-  @ConstructorBinding
   public LeaseholdProperties {
     endpoints = List.copyOf(endpoints);
-  }
-
-  /** Creates settings without a password file. */
-  public LeaseholdProperties(
-      List<String> endpoints,
-      @Nullable String name,
-      String namespace,
-      @Nullable String username,
-      @Nullable String password,
-      Duration requestTimeout,
-      Duration connectTimeout,
-      Ssl ssl,
-      Locks locks,
-      @Nullable Boolean allowUnfencedDatabases) {
-    this(
-        endpoints,
-        name,
-        namespace,
-        username,
-        password,
-        requestTimeout,
-        connectTimeout,
-        ssl,
-        locks,
-        allowUnfencedDatabases,
-        null);
-  }
-
-  /** Creates settings that leave {@code allowUnfencedDatabases} to the client's default. */
-  public LeaseholdProperties(
-      List<String> endpoints,
-      @Nullable String name,
-      String namespace,
-      @Nullable String username,
-      @Nullable String password,
-      Duration requestTimeout,
-      Duration connectTimeout,
-      Ssl ssl,
-      Locks locks) {
-    this(
-        endpoints,
-        name,
-        namespace,
-        username,
-        password,
-        requestTimeout,
-        connectTimeout,
-        ssl,
-        locks,
-        null);
   }
 
   /** Returns all settings but the password. */

@@ -9,45 +9,50 @@ import javax.sql.DataSource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Shows Spring's transactions to every client of this JVM. The client loads this class as a
- * service, and applications do not use it. It keeps Spring's transaction classes optional.
+ * Shows Spring's transactions to every client of this JVM. It keeps Spring's transaction classes
+ * optional.
  */
-public final class SpringTransactions implements TransactionFramework {
+final class SpringTransactions {
   private static final boolean HAS_TRANSACTIONS =
       isPresent("org.springframework.transaction.TransactionExecution");
   static final boolean HAS_JDBC = isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+
+  private SpringTransactions() {}
 
   static boolean isPresent(String className) {
     return ClassUtils.isPresent(className, SpringTransactions.class.getClassLoader());
   }
 
-  @Override
-  public boolean isWriting() {
-    return HAS_TRANSACTIONS && ThreadTransactions.isWriting();
-  }
-
-  @Override
-  public void lockAcquired(BooleanSupplier isHeld) {
-    if (HAS_TRANSACTIONS) {
-      ThreadTransactions.lockAcquired(isHeld);
+  /** Is public only because {@link java.util.ServiceLoader} requires that. */
+  public static final class Provider implements TransactionFramework {
+    @Override
+    public boolean isWriting() {
+      return HAS_TRANSACTIONS && ThreadTransactions.isWriting();
     }
-  }
 
-  @Override
-  public void addCheck(CommitCheck check) {
-    if (HAS_TRANSACTIONS) {
-      ThreadTransactions.addCheck(check);
+    @Override
+    public void lockAcquired(BooleanSupplier isHeld) {
+      if (HAS_TRANSACTIONS) {
+        ThreadTransactions.lockAcquired(isHeld);
+      }
     }
-  }
 
-  @Override
-  public <T> T runUnderLock(CommitCheck check, Callable<T> work) throws Exception {
-    return HAS_TRANSACTIONS ? ThreadTransactions.runUnderLock(check, work) : work.call();
-  }
+    @Override
+    public void addCheck(CommitCheck check) {
+      if (HAS_TRANSACTIONS) {
+        ThreadTransactions.addCheck(check);
+      }
+    }
 
-  @Override
-  public <T> T runOnConnection(DataSource source, Connection connection, Callable<T> work)
-      throws Exception {
-    return HAS_JDBC ? FencedConnection.run(source, connection, work) : work.call();
+    @Override
+    public <T> T runUnderLock(CommitCheck check, Callable<T> work) throws Exception {
+      return HAS_TRANSACTIONS ? ThreadTransactions.runUnderLock(check, work) : work.call();
+    }
+
+    @Override
+    public <T> T runOnConnection(DataSource source, Connection connection, Callable<T> work)
+        throws Exception {
+      return HAS_JDBC ? FencedConnection.run(source, connection, work) : work.call();
+    }
   }
 }

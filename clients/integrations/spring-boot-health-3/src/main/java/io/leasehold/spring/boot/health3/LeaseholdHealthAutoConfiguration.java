@@ -1,8 +1,8 @@
 package io.leasehold.spring.boot.health3;
 
 import io.leasehold.client.LeaseClient;
-import io.leasehold.spring.boot.ClusterCheck;
 import io.leasehold.spring.boot.LeaseholdAutoConfiguration;
+import io.leasehold.spring.boot.internal.health.ClusterCheck;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

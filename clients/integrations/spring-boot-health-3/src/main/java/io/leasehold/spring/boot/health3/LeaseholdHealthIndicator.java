@@ -1,6 +1,6 @@
 package io.leasehold.spring.boot.health3;
 
-import io.leasehold.spring.boot.ClusterCheck;
+import io.leasehold.spring.boot.internal.health.ClusterCheck;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 

@@ -1,6 +1,6 @@
 package io.leasehold.spring.boot.health4;
 
-import io.leasehold.spring.boot.ClusterCheck;
+import io.leasehold.spring.boot.internal.health.ClusterCheck;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 

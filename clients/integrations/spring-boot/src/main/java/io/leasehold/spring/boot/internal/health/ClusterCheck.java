@@ -1,4 +1,4 @@
-package io.leasehold.spring.boot;
+package io.leasehold.spring.boot.internal.health;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.LeaseClient;
