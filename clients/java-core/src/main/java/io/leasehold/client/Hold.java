@@ -102,6 +102,14 @@ public final class Hold implements AutoCloseable {
   private static Optional<Hold> take(Session session, WaitQueue queue, WaitTimeout timeout)
       throws InterruptedException {
     LockContext context = session.context();
+    if (queue.mode() == WaitQueue.Mode.WRITE
+        && timeout.isUnlimited()
+        && ReadLocks.isReading(context, queue)) {
+      throw new IllegalStateException(
+          "this thread holds a read lock of "
+              + queue.name()
+              + " and would wait for itself; release the read lock first, or call tryWrite if another thread releases it");
+    }
     boolean isRead = queue.mode() == WaitQueue.Mode.READ;
     boolean isNested = isRead && timeout.leftNanos() > 0 && ReadLocks.isReading(context, queue);
     LockSpec lock = session.lockSpec(queue, session.nextHold());
@@ -284,7 +292,8 @@ public final class Hold implements AutoCloseable {
    * @throws LeaseLostException if this was lost first. The key may have been written just before
    *     the loss
    * @throws IllegalArgumentException if the key begins with the lock's name and a slash, where it
-   *     would block the lock's queue
+   *     would block the lock's queue. For a partition, also if it begins with the name of the
+   *     partitions and a slash
    */
   public void put(Bytes key, Bytes value) {
     held.writes().put(key, value);
