@@ -5,6 +5,7 @@ const { expectUnavailable } = require("./cluster.js");
 const { LockLost, Refused, textOf, warn } = require("./errors.js");
 const { runToEnd } = require("./results.js");
 const { RunRecord } = require("./run-record.js");
+const { RunOrigin } = require("./schedule.js");
 const { openScopes } = require("./scopes.js");
 const { clock, keepProcess, sleep } = require("./time.js");
 
@@ -18,6 +19,7 @@ class NamedRun {
   #entry;
   #guard;
   #record;
+  #origin;
 
   /**
    * @param {import("./cluster.js").Cluster} cluster
@@ -35,12 +37,16 @@ class NamedRun {
     this.#guard = guard;
     this.name = name;
     this.#record = new RunRecord(cluster, entry.exclusiveName(), name, keep);
+    this.#origin = new RunOrigin(entry.exclusiveName(), name);
   }
 
   /** Returns the run if it is on record. Otherwise proves that it can be recorded. */
   async earlier() {
     const done = await this.#writeUnlessDone((lines) => this.#record.proof(lines));
-    return done ? { name: done.name, time: done.time, by: done.by } : null;
+    if (!done) return null;
+    this.#origin.requireOwnRecord();
+    this.#origin.noteDone();
+    return { name: done.name, time: done.time, by: done.by };
   }
 
   /**
@@ -55,6 +61,7 @@ class NamedRun {
         await runToEnd(work);
         this.requireRecordable();
         await this.#addToRecord().finally(keepProcess());
+        this.#origin.noteDone();
       });
     } catch (error) {
       const reason = textOf(this.reportedStop ?? error);

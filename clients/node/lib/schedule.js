@@ -1,6 +1,7 @@
 // Names a run by its scheduled time. Times are seconds since 1970; a local time is counted as if its zone were UTC.
 "use strict";
 const { checkOptions, refuseSurplus } = require("./arguments.js");
+const { asyncHooks } = require("./node.js");
 
 /** @typedef {(instant: number) => number} Zone returns the offset from UTC */
 /**
@@ -15,9 +16,16 @@ const FIRST_MONDAY = 4 * DAY;
 const EARLY_TIMER_SECONDS_MAX = 5;
 
 const REMEMBERED_MAX = 256;
+const DONE_MAX = 4096;
 
 /** @type {Map<string, Scheduled>} the runs whose names were computed last, by period and name, the oldest first */
 const remembered = new Map();
+
+/** @type {Map<string, Scheduled>} the runs that calls have done or skipped, by name and lock, the oldest first */
+const done = new Map();
+
+/** @type {import("node:async_hooks").AsyncLocalStorage<Scheduled>} the run whose name the caller has computed last */
+const computed = new asyncHooks.AsyncLocalStorage();
 
 const secondsOf = (hours = "0", minutes = "0", seconds = "0") => +hours * HOUR + +minutes * MINUTE + +seconds;
 
@@ -44,18 +52,22 @@ function runName(period, options = {}, ...surplus) {
   };
   const time = timeAt(now);
   const name = isPlain && word === "day" ? format(time + zone(time)).slice(0, 10) : format(time);
-  remember({ name, period: length, time, isBackfill: Boolean(options.now) && time !== timeAt(new Date()) });
+  const run = { name, period: length, time, isBackfill: Boolean(options.now) && time !== timeAt(new Date()) };
+  remember(remembered, `${length} ${name}`, run, REMEMBERED_MAX);
+  computed.enterWith(run);
   return name;
 }
 
-/** @param {Scheduled} run */
-function remember(run) {
-  const key = `${run.period} ${run.name}`;
-  remembered.delete(key);
-  remembered.set(key, run);
-  const [oldest = key] = remembered.keys();
-  if (remembered.size > REMEMBERED_MAX) remembered.delete(oldest);
+/** @type {(runs: Map<string, Scheduled>, key: string, run: Scheduled, sizeMax: number) => void} */
+function remember(runs, key, run, sizeMax) {
+  runs.delete(key);
+  runs.set(key, run);
+  const [oldest = key] = runs.keys();
+  if (runs.size > sizeMax) runs.delete(oldest);
 }
+
+/** @param {string} name */
+const runsNamed = (name) => [...remembered.values()].filter((it) => it.name === name);
 
 /**
  * Returns the job and the time of a run, if its name is known to come from a schedule.
@@ -63,8 +75,47 @@ function remember(run) {
  */
 function scheduleOf(name) {
   // If two schedules give one name, its job is in doubt. The longer period keeps its line for longer.
-  const [run, other] = [...remembered.values()].filter((it) => it.name === name).sort((a, b) => b.period - a.period);
+  const [run, other] = runsNamed(name).sort((a, b) => b.period - a.period);
   return run && { ...run, job: `${run.period}s${other ? "?" : ""}` };
+}
+
+/**
+ * Detects two schedules that share a lock and a name. Equal strings have no identity, so it takes the caller's last
+ * call of runName for the name's origin. That can be wrong, so it may refuse a skip, but never decides that work runs.
+ */
+class RunOrigin {
+  #run;
+  #lock;
+  #key;
+
+  /**
+   * @param {string} lock
+   * @param {string} name
+   */
+  constructor(lock, name) {
+    const own = computed.getStore();
+    this.#run = own?.name === name ? own : runsNamed(name).at(-1);
+    this.#lock = lock;
+    this.#key = `${name}\t${lock}`;
+  }
+
+  noteDone() {
+    if (this.#run) remember(done, this.#key, this.#run, DONE_MAX);
+  }
+
+  /** Throws if the record that would skip this run may be that of another schedule in this process. */
+  requireOwnRecord() {
+    const [run, earlier] = [this.#run, done.get(this.#key)];
+    // A job that polls computes its name again for each call.
+    if (!run || !earlier || (run !== earlier && run.period === earlier.period)) return;
+    const periods = runsNamed(run.name).map(({ period }) => `${period} s`);
+    if (periods.length < 2) return;
+    throw new TypeError(
+      `run ${run.name} of lock ${this.#lock} is done, but perhaps by another job: the periods ${periods.join(" and ")} ` +
+        "both give this name. Give each schedule its own lock, or give one job its own names, as in `daily-${run}`. " +
+        "If only one job uses this lock, call runName again before each runOnce",
+    );
+  }
 }
 
 /** @param {string} text */
@@ -145,4 +196,4 @@ function instantOf(local, zone) {
   return high;
 }
 
-module.exports = { runName, scheduleOf };
+module.exports = { runName, RunOrigin, scheduleOf };

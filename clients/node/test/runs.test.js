@@ -1,6 +1,7 @@
 // Tests which runs the record keeps, and for how long.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { Pool } from "../lib/http.js";
 import { runName } from "../lib/index.js";
 import { ttl, until, withSandbox } from "./support.js";
@@ -60,6 +61,36 @@ withSandbox("another job's run with the same name counts only if a job is in dou
   for (const hour of [10, 11]) assert.ok(await hold.runOnce(nameAt(t, `2022-01-01T${hour}:00Z`, "hour"), assert.fail));
   nameAt(t, "2022-01-01T12:00Z", "hour");
   assert.ok(await hold.runOnce(nameAt(t, "2022-01-01T12:00Z", "minute"), assert.fail));
+});
+
+withSandbox("a second schedule under one lock is refused instead of skipped", async ({ client }, t) => {
+  const runOnce = (run) => client.withLock("job", (hold) => hold.runOnce(run, () => {}));
+  const refusal = /^TypeError.*perhaps by another job.*its own lock/;
+  const job = (time, period) => runOnce(nameAt(t, time, period));
+
+  assert.equal(await job("2023-01-01T03:00Z", "minute"), null);
+  await assert.rejects(job("2023-01-01T03:00Z", "hour"), refusal);
+
+  const together = await Promise.allSettled(["hour", "minute"].map((period) => job("2023-01-01T04:00Z", period)));
+  assert.deepEqual(together.map(({ status }) => status).sort(), ["fulfilled", "rejected"]);
+
+  const [hourly, minutely] = ["hour", "minute"].map((period) => nameAt(t, "2023-01-01T05:00Z", period));
+  assert.equal(await runOnce(minutely), null);
+  await assert.rejects(runOnce(hourly), refusal);
+  assert.equal(await runOnce(`hourly-${hourly}`), null);
+});
+
+withSandbox("two schedules under their own locks may poll for one name", async ({ client }, t) => {
+  const ran = [];
+  const poll = async (period) => {
+    await setImmediate();
+    const run = nameAt(t, "2024-01-01T03:00Z", period);
+    await client.withLock(period, (hold) => hold.runOnce(run, () => ran.push(period)));
+  };
+  await Promise.all(["hour", "minute"].map(poll));
+  await Promise.all(["minute", "hour"].map(poll));
+  for (const period of ["hour", "hour", "minute"]) await poll(period);
+  assert.deepEqual(ran.sort(), ["hour", "minute"]);
 });
 
 withSandbox("only a name for the present time counts as scheduled", async ({ client }, t) => {
