@@ -1,6 +1,5 @@
 """Drives transactions of Django, and keeps their work on the fenced database alias."""
 
-import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AsyncExitStack, ExitStack, contextmanager
 from importlib import import_module
@@ -10,13 +9,8 @@ from weakref import WeakSet
 from ._django import is_in_application_block
 from ._errors import Error
 from ._fence import ENDED_EARLY
-from ._sql import execute, without_comments
+from ._sql import execute, is_write
 from ._stacks import ENCLOSING, Stack
-
-_WRITE = re.compile(
-    r"\s*(with\b.*?[()]\s*)?(insert|update|delete|merge|replace(?!\s*\()|truncate|create|alter|drop)\s",
-    re.IGNORECASE | re.DOTALL,
-)
 
 # The connections within hold.transaction. Django gives each thread its own.
 _fenced: WeakSet[object] = WeakSet()
@@ -40,7 +34,7 @@ def _refuse_unfenced_write(
     run: Callable[..., object], sql: object, parameters: object, many: bool, context: Mapping[str, Any]
 ) -> object:
     connection = context["connection"]
-    if connection not in _fenced and _WRITE.match(without_comments(str(sql))):
+    if connection not in _fenced and is_write(str(sql)):
         raise Error(
             f"a write through the alias {connection.alias!r} would be outside the fenced transaction, and survive its "
             "rollback. Write through the fenced alias, or move the write into transaction.on_commit"

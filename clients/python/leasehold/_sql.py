@@ -15,6 +15,10 @@ Rows = Iterable[Iterable[object]] | None
 HAS_WRITTEN_ON_POSTGRES = "SELECT count(txid_current_if_assigned())"
 
 _COMMENT = re.compile(r"/\*.*?\*/|--[^\n]*", re.DOTALL)
+_WRITE = re.compile(
+    r"\s*(with\b.*?[()]\s*)?(insert|update|delete|merge|replace(?!\s*\()|truncate|create|alter|drop)\s",
+    re.IGNORECASE | re.DOTALL,
+)
 _MYSQL_VERSION_MIN = 8
 _MYSQL_IN_TRANSACTION = "1568"
 
@@ -36,6 +40,10 @@ def driver_connection(connection: Any) -> Any:
 
 def without_comments(sql: str) -> str:
     return _COMMENT.sub(" ", sql)
+
+
+def is_write(sql: str) -> bool:
+    return bool(_WRITE.match(without_comments(sql)))
 
 
 def first_value(rows: Rows) -> str:

@@ -1,7 +1,7 @@
 """Drives transactions of SQLAlchemy 1.4 and 2. It is imported only when the program passes one of their objects."""
 
 from collections.abc import Callable
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, ExitStack
 from functools import partial
 from typing import Any, TypeVar
 
@@ -14,7 +14,7 @@ from ._errors import Error
 from ._fence import ENDED_EARLY
 from ._members import log
 from ._orm_cache.session import SessionCache
-from ._sql import execute
+from ._sql import execute, is_write
 from ._sqlalchemy_writes import has_written, query, track_writes
 from ._stacks import DISCARDED, EARLY_COMMIT, ENCLOSING, LATE_CALL, Stack
 from ._threads import caller
@@ -64,9 +64,31 @@ def _default_bind(session: Any) -> Any:
         raise ValueError("the session has no default database; give it the one to fence with bind=") from None
 
 
-def _listen(ends: AsyncExitStack, session: Any, name: str, listener: Callable[..., None]) -> None:
-    event.listen(session, name, listener)
-    ends.callback(event.remove, session, name, listener)
+def _listen(ends: AsyncExitStack | ExitStack, target: Any, name: str, listener: Callable[..., None]) -> None:
+    event.listen(target, name, listener)
+    ends.callback(event.remove, target, name, listener)
+
+
+def _refuse_unfenced_writes(ends: ExitStack, session: Any, fenced: Any) -> None:
+    """Let a session only read through its other binds, whose connections have no fence."""
+    seen = {fenced}
+
+    def refuse(connection: Any, _cursor: object, sql: str, *_: object) -> None:
+        if is_write(sql):
+            raise Error(
+                f"a write to {connection.engine.url!r} would have no fence, which covers only the session's default "
+                "bind. Use another session for it, and give that session its own hold.transaction if it needs a fence"
+            )
+
+    def guard(connection: Any) -> None:
+        if connection not in seen:
+            seen.add(connection)
+            _listen(ends, connection, "before_cursor_execute", refuse)
+
+    # An implicit transaction that continues has its connections already.
+    for connection, *_ in session.get_transaction()._connections.values():
+        guard(connection)
+    _listen(ends, session, "after_begin", lambda _session, _transaction, connection: guard(connection))
 
 
 def _is_sessionmaker(db: object) -> bool:
@@ -109,6 +131,8 @@ class SqlAlchemyStack(Stack):
         if cache := self._cache:
             ends.callback(cache.close)
             _listen(ends, self._session, "after_transaction_end", lambda *_: cache.guard())
+        # The program's own listeners may write during the commit.
+        after_end = ends.enter_context(ExitStack())
         ends.push_async_exit(self._end)
         if cache:
             ends.callback(cache.before_end)
@@ -117,6 +141,7 @@ class SqlAlchemyStack(Stack):
         else:
             self._connection = await self._call(partial(self._session.connection, execution_options=self._options))
             _listen(ends, self._session, "before_commit", self._refuse_commit)
+            _refuse_unfenced_writes(after_end, self._session, self._connection)
         track_writes(self._connection.engine)
         return tx
 

@@ -175,3 +175,31 @@ def test_a_second_session_of_the_engine_is_refused_within_the_work(database, eng
 
 def test_a_session_needs_a_default_database(engine, hold):
     assert_refused(hold, orm.sessionmaker(binds={Account: engine}), "bind=")
+
+
+@pytest.mark.parametrize("has_read", [False, True])
+def test_a_session_only_reads_through_its_other_binds(database, engine, hold, has_read):
+    def through_entity():
+        with session.begin_nested():
+            session.get(Account, 1).balance += 100
+
+    def through_statement():
+        session.execute(sqlalchemy.update(Account).values(balance=100))
+
+    def during_commit():
+        sqlalchemy.event.listen(session, "before_commit", lambda _: through_statement(), once=True)
+
+    other = database.engine(future=True)
+    with orm.Session(engine, binds={Account: other}) as session:
+        for write in (through_entity, through_statement, during_commit):
+            if has_read:
+                session.get(Account, 1)
+            with pytest.raises(leasehold.Error, match="would have no fence"), hold.transaction(session):
+                write()
+        with hold.transaction(session):
+            assert session.get(Account, 1).balance == 0
+            run_sql(session, DEPOSIT)
+        session.get(Account, 1).balance += 1
+        session.commit()
+    other.dispose()
+    assert database.balance == 2
