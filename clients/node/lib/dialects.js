@@ -11,7 +11,11 @@ const { hasCode, StaleSnapshot, textOf, warn } = require("./errors.js");
 const AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode";
 // An error frees the row at once, and fails all statements until the rollback.
 const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
-const READ_ROW = "SELECT CONCAT(token, ' ', uses) FROM leasehold_fence";
+// These identify a table, whatever address leads to it. Servers in containers can share a host name and port, so both
+// include the server's start time, which is in the upper bits of UUID_SHORT().
+const TABLE_ON_POSTGRES =
+  "extract(epoch FROM pg_postmaster_start_time()), current_database(), CAST(to_regclass('leasehold_fence') AS oid)";
+const TABLE_ON_MYSQL = "UUID_SHORT() >> 24, @@hostname, @@port, DATABASE()";
 // Linux rejects a longer TCP keepalive time.
 const KEEPALIVE_SECONDS_MAX = 32767;
 const NO_SAVEPOINT_ERRNO = 1305;
@@ -53,6 +57,8 @@ class Standard {
   resumesAutoCommit = false;
   /** Whether `begin` turns auto-commit off. `restore` then commits, so a commit or rollback must be decided first. */
   suspendsAutoCommit = false;
+  /** Identifies the table in which `lockRow` has locked a row. */
+  lockedTable = "";
 
   /** @param {Execute} execute */
   constructor(execute) {
@@ -62,6 +68,11 @@ class Standard {
   /** @param {string} hex the bytes of a lock's name */
   literal(hex) {
     return `x'${hex}'`;
+  }
+
+  /** Returns what `lockedTable` would be, without waiting for a row. */
+  async findTable() {
+    return "";
   }
 
   /** Completes the fences, after `begin` and a call of `lockRow` for each lock. */
@@ -149,12 +160,18 @@ class Postgres extends Standard {
       INSERT INTO leasehold_fence AS f (name, token, uses) SELECT ${name}, ${token}, 1
       WHERE txid_current() = ${this.#transaction} ON CONFLICT (name)
       DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1
-      RETURNING CONCAT(token, ' ', xmin)`);
-    const [stored, writer = ""] = row.split(" ");
+      RETURNING concat_ws(' ', token, xmin, ${TABLE_ON_POSTGRES})`);
+    const [stored, writer = "", ...table] = row.split(" ");
     if (!stored) throw new TypeError(AUTO_COMMIT);
     this.#writer = writer;
+    this.lockedTable = table.join(" ");
     if (BigInt(stored) > token) await this.execute(ABORT).catch(() => {});
     return BigInt(stored);
+  }
+
+  /** @override */
+  findTable() {
+    return this.execute(`SELECT concat_ws(' ', ${TABLE_ON_POSTGRES})`);
   }
 
   /**
@@ -217,15 +234,23 @@ class MariaDb extends Standard {
     await this.#step(
       `INSERT INTO leasehold_fence (name, token, uses) VALUES (${name}, 0, 0) ON DUPLICATE KEY UPDATE uses = uses`,
     );
-    const latest = await this.#step(`${READ_ROW} WHERE name = ${name} FOR UPDATE`);
-    if (!latest) await this.#fail(new RangeError("the name does not fit the column of leasehold_fence"));
-    const stored = BigInt(latest.replace(/ .*/, ""));
-    if (stored > token) {
+    const row = await this.#step(
+      `SELECT CONCAT_WS(' ', token, uses, ${TABLE_ON_MYSQL}) FROM leasehold_fence WHERE name = ${name} FOR UPDATE`,
+    );
+    if (!row) await this.#fail(new RangeError("the name does not fit the column of leasehold_fence"));
+    const [stored = "", uses, ...table] = row.split(" ");
+    if (BigInt(stored) > token) {
       await this.#rollBack();
-      return stored;
+      return BigInt(stored);
     }
-    this.#lockedRows.push({ name, token, latest });
+    this.lockedTable = table.join(" ");
+    this.#lockedRows.push({ name, token, latest: `${stored} ${uses}` });
     return token;
+  }
+
+  /** @override */
+  findTable() {
+    return this.execute(`SELECT CONCAT_WS(' ', ${TABLE_ON_MYSQL})`);
   }
 
   /**
@@ -235,7 +260,7 @@ class MariaDb extends Standard {
   async finish() {
     for (const { name, token, latest } of this.#lockedRows) {
       // InnoDB accepts writes from an older snapshot, which only a plain read shows.
-      if ((await this.#step(`${READ_ROW} WHERE name = ${name}`)) !== latest)
+      if ((await this.#step(`SELECT CONCAT(token, ' ', uses) FROM leasehold_fence WHERE name = ${name}`)) !== latest)
         await this.#fail(new StaleSnapshot("the snapshot is older than the fence; repeat the transaction"));
       await this.#step(`UPDATE leasehold_fence SET token = ${token}, uses = uses + 1 WHERE name = ${name}`);
     }

@@ -17,7 +17,6 @@ const NAME_BYTES_MAX = 1024;
 const IDLE_SECONDS_MAX = 24 * 24 * 3600;
 
 class Fence {
-  #entries;
   #allowsUnfenced;
 
   /**
@@ -27,7 +26,7 @@ class Fence {
    */
   constructor(entries, settings, options) {
     checkOptions(options, ["idle"]);
-    this.#entries = entries;
+    this.entries = entries;
     this.idle = Math.min(Math.ceil(millis(options.idle ?? entries[0]?.lease.ttl) / 1000), IDLE_SECONDS_MAX);
     this.#allowsUnfenced = settings.allowsUnfenced;
     if (entries.some((entry) => bytesOf(entry.exclusiveName()).length > NAME_BYTES_MAX))
@@ -42,7 +41,7 @@ class Fence {
   /** @param {Dialect} dialect */
   async raise(dialect) {
     await dialect.begin(this.idle);
-    for (const entry of this.#entries) await this.#lockRow(dialect, entry);
+    for (const entry of this.entries) await this.#lockRow(dialect, entry);
     await dialect.finish();
   }
 

@@ -88,10 +88,23 @@ class Scope {
 }
 
 /** Encloses the work of `hold.transaction`. Its owner is the database. */
-class TransactionScope extends Scope {}
+class TransactionScope extends Scope {
+  /**
+   * @param {object} database
+   * @param {object[]} entries of the locks whose rows the transaction has locked
+   * @param {string} table identifies the table of those rows
+   */
+  constructor(database, entries, table) {
+    super(database);
+    this.entries = entries;
+    this.table = table;
+  }
+}
+
+const openTransactions = () => openScopes().filter((scope) => scope instanceof TransactionScope);
 
 /** Returns whether the caller is within the work of a transaction that has not ended. */
-const isInTransaction = () => openScopes().some((scope) => scope instanceof TransactionScope);
+const isInTransaction = () => openTransactions().length > 0;
 
 /**
  * Returns the owner's scope that encloses the caller, unless its work has ended.
@@ -162,6 +175,7 @@ module.exports = {
   isInTransaction,
   openBlocks,
   openScopes,
+  openTransactions,
   scopeOf,
   outsideScopes,
   reportStops,

@@ -9,7 +9,7 @@ const { LockLost, withoutAbortError } = require("./errors.js");
 const { allowsOwnEnd, isSavepoint } = require("./libraries.js");
 const { ENDED_EARLY } = require("./loan.js");
 const { requireCommittable } = require("./runs.js");
-const { scopeOf, TransactionScope } = require("./scopes.js");
+const { openTransactions, scopeOf, TransactionScope } = require("./scopes.js");
 
 /**
  * @typedef {import("./dialects.js").Dialect} Dialect
@@ -23,6 +23,7 @@ class Transaction {
   #database;
   #work;
   #risksAtStart;
+  #enclosing = openTransactions();
   #mayHaveCommitted = false;
   /** @type {import("./loan.js").Loan | undefined} the last one, if the library retries */
   #loan;
@@ -67,7 +68,7 @@ class Transaction {
       await session.begin();
       dialect = await this.#fence.dialectOf(session.execute);
       dialect.suspendsAutoCommit = dialect.resumesAutoCommit;
-      await this.#fence.raise(dialect);
+      await this.#raiseFence(dialect);
       const result = await this.#runWork(dialect, () => loan.lend(session.connection, this.#work));
       this.#allowCommit();
       await session.execute("COMMIT");
@@ -122,7 +123,7 @@ class Transaction {
       await dialect.execute("KILL CONNECTION_ID()").catch(() => {});
     };
     try {
-      await this.#fence.raise(dialect);
+      await this.#raiseFence(dialect);
       if (dialect.isNested()) throw new TypeError(ENCLOSED);
       const result = await this.#runWork(dialect, () => session.lend(this.#work));
       if (!dialect.suspendsAutoCommit) await dialect.restore();
@@ -137,6 +138,17 @@ class Transaction {
   }
 
   /**
+   * Refuses to wait for a row that an enclosing transaction has locked through another pool or connection.
+   * @param {Dialect} dialect
+   */
+  async #raiseFence(dialect) {
+    const ofSameLock = this.#enclosing.filter(({ entries }) => this.#fence.entries.some((it) => entries.includes(it)));
+    const table = ofSameLock.length ? await dialect.findTable() : "";
+    if (table && ofSameLock.some((scope) => scope.isOpen && scope.table === table)) throw new TypeError(ENCLOSED);
+    await this.#fence.raise(dialect);
+  }
+
+  /**
    * Runs the work, and ensures that the fenced transaction is still open after it.
    * @param {Dialect} dialect
    * @param {() => T | PromiseLike<T>} work
@@ -146,7 +158,7 @@ class Transaction {
     // The lock may have become at risk during the wait for a connection or for the fence.
     this.#requireNoRisk();
     try {
-      const result = await new TransactionScope(this.#database).run(work);
+      const result = await new TransactionScope(this.#database, this.#fence.entries, dialect.lockedTable).run(work);
       if (!(await dialect.takeMark())) this.#reportEarlyEnd();
       return result;
     } catch (error) {

@@ -250,6 +250,22 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
     assert.equal(await payments(), 2);
   });
 
+  for (const stack of ["pool", "knex pool"]) {
+    withStack(stack, "is refused within a transaction on the same table", async ({ t, hold, pay, ...it }) => {
+      const [outer, other] = [await stacks.connection(t), `node_other_${process.pid}`];
+      const [kind, columns, use] = isPostgres
+        ? ["SCHEMA", "(LIKE leasehold_fence INCLUDING ALL)", "SET search_path ="]
+        : ["DATABASE", "LIKE leasehold_fence", "USE"];
+      await ask(admin, `CREATE ${kind} ${other}`);
+      t.after(() => ask(admin, `DROP ${kind} ${other} ${isPostgres ? "CASCADE" : ""}`));
+      await ask(admin, `CREATE TABLE ${other}.leasehold_fence ${columns}`);
+      await hold.transaction(outer, { idle: 5 }, () => assert.rejects(it.transaction(pay), /within another/));
+      await ask(outer, `${use} ${other}`);
+      await hold.transaction(outer, () => it.transaction(pay));
+      assert.equal(await it.payments(), 1);
+    });
+  }
+
   withStack("connection", "a blocked fence says how to find the blocker", async ({ client, db, hold, ...it }) => {
     const waiter = await stacks.connection(it.t);
     const [blockerId, waiterId] = [await sessionOf(db), await sessionOf(waiter)];

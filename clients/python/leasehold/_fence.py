@@ -44,6 +44,12 @@ ENDED_EARLY = "the fenced transaction ended within its work, by a commit, a roll
 # An error frees the row at once, and fails all statements until the rollback.
 _ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$"
 _READ_ROW = "SELECT CONCAT(token, ' ', uses) AS fence FROM leasehold_fence"
+# These identify a table, whatever address leads to it. Servers in containers can share a host name and port, so both
+# include the server's start time, which is in the upper bits of UUID_SHORT().
+_TABLE_ON_POSTGRES = (
+    "extract(epoch FROM pg_postmaster_start_time()), current_database(), CAST(to_regclass('leasehold_fence') AS oid)"
+)
+_TABLE_ON_MYSQL = "UUID_SHORT() >> 24, @@hostname, @@port, DATABASE()"
 _FIND_BLOCKER = {
     "PostgreSQL": "SELECT * FROM pg_stat_activity WHERE pid IN "
     "(SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity)",
@@ -68,25 +74,30 @@ class FenceSteps:
         self._is_blocking = is_blocking
         self.idle = min(whole_seconds(locks[0].ttl if idle is None else idle, "idle"), _IDLE_SECONDS_MAX)
         self._transaction_id = ""
+        # Identifies the table of the fence, after prepare. SQLite has none.
+        self.table = ""
         if any(len(lock.exclusive_name()) > _NAME_BYTES_MAX for lock in locks):
             raise ValueError(f"the fence needs a name of at most {_NAME_BYTES_MAX} bytes")
         if not claim.is_safe:
             raise claim.report()
         self._mark = claim.mark()
 
-    async def raise_fence(self, restore_later: Callable[[str], None]) -> None:
-        """Raise each fence. If that changes the session, ``restore_later`` gets the statement that restores it."""
+    async def prepare(self, restore_later: Callable[[str], None]) -> None:
+        """Limit the idle time. If that changes the session, ``restore_later`` gets the statement that restores it."""
         self.product = await product_of(self._query)
         if self.product == "SQLite":
             if not self._core.cluster.settings.allows_unfenced:
                 raise ValueError(_UNFENCED)
-            return
-        if self.product == "PostgreSQL":
+        elif self.product == "PostgreSQL":
             await self._limit_idle_time_on_postgres()
-            for lock in self._locks:
-                await self._raise_on_postgres(lock)
         else:
             await self._limit_idle_time_on_mysql(restore_later)
+
+    async def raise_fence(self) -> None:
+        if self.product == "PostgreSQL":
+            for lock in self._locks:
+                await self._raise_on_postgres(lock)
+        elif self.product != "SQLite":
             # The first plain read fixes the snapshot, so it must follow the waits for all rows.
             rows = {lock: await self._lock_row_on_mysql(lock) for lock in self._locks}
             for lock, latest in rows.items():
@@ -143,7 +154,8 @@ class FenceSteps:
             "tcp_keepalives_interval": 1,
         }
         calls = (f"set_config('{setting}', '{seconds}s', true)" for setting, seconds in settings.items())
-        self._transaction_id = await self._query(f"SELECT txid_current(), {', '.join(calls)}")
+        found = await self._query(f"SELECT concat_ws(' ', txid_current(), {_TABLE_ON_POSTGRES}), {', '.join(calls)}")
+        self._transaction_id, _, self.table = found.partition(" ")
 
     async def _raise_on_postgres(self, lock: Claim) -> None:
         """Write the row even if its token stays, so that PostgreSQL refuses an older snapshot."""
@@ -160,7 +172,9 @@ class FenceSteps:
 
     async def _limit_idle_time_on_mysql(self, restore_later: Callable[[str], None]) -> None:
         query = self._query
-        if await query("SELECT @@autocommit") == "1":
+        found = await query(f"SELECT CONCAT_WS(' ', @@autocommit + 0, {_TABLE_ON_MYSQL})")
+        autocommit, _, self.table = found.partition(" ")
+        if autocommit == "1":
             # A savepoint lasts only within a transaction.
             await query("SAVEPOINT leasehold_probe")
             try:
@@ -232,7 +246,8 @@ class Fence:
                 "use hold.transaction"
             )
         try:
-            run_blocking(self._steps.raise_fence(self._restores.append))
+            run_blocking(self._steps.prepare(self._restores.append))
+            run_blocking(self._steps.raise_fence())
         except BaseException:
             if self._restores:
                 # The row must not stay locked without the timeout.

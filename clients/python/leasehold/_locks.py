@@ -272,8 +272,8 @@ class Claim(WritingClaim):
         self.name = name
         self.is_lock = mode not in ("PERMIT", "CANDIDATE")
         self.runs: dict[str, object] = {}
-        # The callers and databases of the open fenced transactions.
-        self.transactions: set[tuple[object, int]] = set()
+        # The callers of the open fenced transactions, with the IDs of their pools and of their fences' tables.
+        self.transactions: set[tuple[object, int | str]] = set()
         # Completes when the holder is asked to hand over, or the lock is lost or released.
         self.notice: Result[None] = Result()
         holder = locks.cluster.settings.name

@@ -72,11 +72,14 @@ class Transaction(Generic[T_co]):
         fence = self._fence = FenceSteps(self._core, self._claim, self._locks, self._idle, stack.query, is_blocking)
         try:
             caller = threading.get_ident() if is_blocking else asyncio.current_task()
-            self._refuse_nesting(caller, self._db)
+            self._refuse_nesting(caller, id(self._db))
             tx = await stack.begin(self._ends)
             if stack.source is not self._db:
-                self._refuse_nesting(caller, stack.source)
-            await fence.raise_fence(stack.restore_later)
+                self._refuse_nesting(caller, id(stack.source))
+            await fence.prepare(stack.restore_later)
+            if fence.table:
+                self._refuse_nesting(caller, fence.table)
+            await fence.raise_fence()
             await fence.mark_transaction()
             await stack.after_fence()
             fence.require_no_risk()
@@ -92,9 +95,9 @@ class Transaction(Generic[T_co]):
             raise Error(LATE_CALL)
         self._fence.require_no_risk()
 
-    def _refuse_nesting(self, caller: object, db: object) -> None:
-        # On a second connection of a pool, the caller would wait for its own fence.
-        key = (caller, id(db))
+    def _refuse_nesting(self, caller: object, database: int | str) -> None:
+        # On a second connection to the database, the caller would wait for its own fence.
+        key = (caller, database)
         for lock in self._locks:
             if key in lock.transactions:
                 raise ValueError(ENCLOSING)

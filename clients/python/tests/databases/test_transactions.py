@@ -70,6 +70,28 @@ def test_an_enclosing_transaction_is_refused_and_left_open(database, stack, hold
     assert database.balance == 1
 
 
+@on(stacks.psycopg2_or_pymysql, stacks.adapter)
+def test_a_nested_transaction_is_refused_only_on_the_same_table(database, stack, hold):
+    if database.is_postgres:
+        kind, columns, use = "SCHEMA", "(LIKE leasehold_fence INCLUDING ALL)", "SET search_path ="
+    else:
+        kind, columns, use = "DATABASE", "LIKE leasehold_fence", "USE"
+    run_sql(database.admin, f"CREATE {kind} python_other")
+    try:
+        run_sql(database.admin, f"CREATE TABLE python_other.leasehold_fence {columns}")
+        with closing(database.connect(autocommit=True)) as second, hold.transaction(stack[0], idle=5) as tx:
+            with pytest.raises(ValueError, match="enclosing"):
+                deposit(hold, second)
+            assert run_sql(second, database.idle_query) == database.default_idle
+            run_sql(second, f"{use} python_other")
+            with hold.transaction(second):
+                run_sql(tx, DEPOSIT)
+    finally:
+        run_sql(database.admin, "DROP TABLE IF EXISTS python_other.leasehold_fence")
+        run_sql(database.admin, f"DROP {kind} python_other")
+    assert database.balance == 1
+
+
 @on(stacks.autocommit)
 def test_the_bare_fence_needs_a_transaction_and_restores_the_session(database, stack, hold):
     db, _ = stack
@@ -123,12 +145,12 @@ def test_a_hand_over_that_keeps_a_run_from_its_record_vetoes_the_commit(database
 
 def test_a_connection_that_cannot_be_restored_is_discarded(database, hold):
     engine = database.engine(**stacks.ONE_CONNECTION)
-    raise_fence = leasehold._fence.FenceSteps.raise_fence
+    prepare = leasehold._fence.FenceSteps.prepare
 
     def with_bad_restore(steps, restore_later):
-        return raise_fence(steps, lambda _: restore_later("no SQL"))
+        return prepare(steps, lambda _: restore_later("no SQL"))
 
-    with mock.patch("leasehold._fence.FenceSteps.raise_fence", with_bad_restore):
+    with mock.patch("leasehold._fence.FenceSteps.prepare", with_bad_restore):
         for db in (engine, engine.pool):
             deposit(hold, db)
             with engine.connect() as connection:
