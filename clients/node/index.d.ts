@@ -359,7 +359,7 @@ export interface Hold extends AsyncDisposable {
   /**
    * Protects a transaction that you manage yourself from former holders of the lock. Call it first in each transaction.
    * Throws LockLost if the lock is at risk or lost. Prefer {@link Hold.transaction}, which also checks the lock before
-   * the commit.
+   * the commit. With mysql2, begin the transaction with `SET autocommit = 0`; a plain `BEGIN` is refused.
    */
   fence(connection: SqlConnection, options?: FenceOptions): Promise<Fence>;
   /**

@@ -9,6 +9,10 @@ const { hasCode, StaleSnapshot, textOf, warn } = require("./errors.js");
  */
 
 const AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode";
+const RESUMED_AUTO_COMMIT =
+  "on MariaDB and MySQL, hold.fence needs auto-commit to be off, or a statement after a deadlock would be stored " +
+  "without the fence. Use hold.transaction, or begin with SET autocommit = 0 instead of BEGIN, and send " +
+  "SET autocommit = 1 after the commit or rollback";
 // An error frees the row at once, and fails all statements until the rollback.
 const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
 // These identify a table, whatever address leads to it. Servers in containers can share a host name and port, so both
@@ -19,6 +23,7 @@ const TABLE_ON_MYSQL = "UUID_SHORT() >> 24, @@hostname, @@port, DATABASE()";
 // Linux rejects a longer TCP keepalive time.
 const KEEPALIVE_SECONDS_MAX = 32767;
 const NO_SAVEPOINT_ERRNO = 1305;
+const IN_TRANSACTION_ERRNO = 1568;
 
 /**
  * Returns whether PostgreSQL has rejected a statement because of an earlier error in its transaction.
@@ -68,6 +73,12 @@ class Standard {
   /** @param {string} hex the bytes of a lock's name */
   literal(hex) {
     return `x'${hex}'`;
+  }
+
+  /** Throws if statements would commit by themselves after the database has rolled back. */
+  async requireAutoCommitOff() {
+    if (this.resumesAutoCommit && (await this.execute("SELECT @@autocommit")) === "1")
+      throw new TypeError(RESUMED_AUTO_COMMIT);
   }
 
   /** Returns what `lockedTable` would be, without waiting for a row. */
@@ -337,11 +348,14 @@ class MySql extends MariaDb {
   }
 
   /**
-   * Finds only explicit transactions: without auto-commit, a savepoint always lasts.
+   * MySQL rejects this statement within a transaction.
    * @override
    */
   async isInTransaction() {
-    return (await this.execute("SELECT @@autocommit")) === "1" && !(await this.isAutoCommit());
+    return this.execute("SET @@transaction_read_only = @@transaction_read_only").then(
+      () => false,
+      (error) => Object(error).errno === IN_TRANSACTION_ERRNO,
+    );
   }
 }
 

@@ -299,6 +299,7 @@ class Hold {
     const fence = new Fence([this.#entry], this.#queues.cluster.settings, options);
     this.require();
     const dialect = await fence.dialectOf(executorOf(connection));
+    await dialect.requireAutoCommitOff();
     await fence.raise(dialect);
     const close = () => dialect.close();
     return { close, [Symbol.asyncDispose]: close };

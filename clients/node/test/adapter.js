@@ -156,8 +156,13 @@ const commands = {
     await database.connect();
   },
   async sql(...words) {
-    const result = await database.query(words.join(" "));
-    if (["COMMIT", "ROLLBACK"].includes(words[0])) await fence?.close();
+    const [sql, isMySql] = [words.join(" "), "beginTransaction" in database];
+    const result = await database.query(isMySql && sql === "BEGIN" ? "SET autocommit = 0" : sql);
+    if (["COMMIT", "ROLLBACK"].includes(sql)) {
+      await fence?.close();
+      // Within the work of a transaction, the client restores auto-commit.
+      if (isMySql && !transaction?.isWorking) await database.query("SET autocommit = 1");
+    }
     return Object.values((result.rows ?? result[0])[0] ?? {})[0];
   },
   async fence(name) {
@@ -168,13 +173,14 @@ const commands = {
       transaction = {};
       const work = () =>
         new Promise((success, failure) => {
-          Object.assign(transaction, { success, failure });
+          Object.assign(transaction, { success, failure, isWorking: true });
           said();
         });
       transaction.ended = holds.get(name).transaction(database, work);
       transaction.ended.catch(failed);
     }),
   async end(name, how) {
+    transaction.isWorking = false;
     transaction[how](new Error("the work has failed"));
     await transaction.ended;
   },

@@ -171,6 +171,15 @@ describeServers("auto-commit", 1, (server) => {
     assert.equal(await it.stored(), 0);
   });
 
+  withAccount(server, driverConnection, "hold.fence refuses a plain BEGIN", async ({ outside: connection, ...it }) => {
+    const [hold, warnings] = [await it.lock(), warningsOf(it.t)];
+    await connection.query("BEGIN");
+    await assert.rejects(hold.fence(connection), /^TypeError.*SET autocommit = 0 instead of BEGIN/);
+    await connection.query("SET autocommit = 0");
+    await (await hold.fence(connection)).close();
+    assert.match(warnings.join(), /closed before its commit/);
+  });
+
   withAccount(server, driverConnection, "hold.fence is safe once its caller has turned it off", async (it) => {
     const { outside: connection, rows, write } = it;
     await connection.query("SET autocommit = 0");

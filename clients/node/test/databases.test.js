@@ -270,7 +270,7 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
     const waiter = await stacks.connection(it.t);
     const [blockerId, waiterId] = [await sessionOf(db), await sessionOf(waiter)];
     await assert.rejects(hold.fence(db), /auto-commit/);
-    await ask(db, "BEGIN");
+    await ask(db, isPostgres ? "BEGIN" : "SET autocommit = 0");
     const fence = await hold.fence(db);
     await hold.release();
     const successor = client.withLock(it.name, { ttl: 2 }, (next) => next.transaction(waiter, () => {}));
