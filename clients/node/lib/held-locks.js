@@ -37,6 +37,19 @@ async function findOldestRival(cluster, lock) {
 }
 
 /**
+ * Returns whether a key of another kind than a permit is ahead of a token in a lock's queue.
+ * @param {Cluster} cluster
+ * @param {string} lock with its namespace
+ * @param {bigint} token
+ */
+async function isBehindOtherKind(cluster, lock, token) {
+  return (await readPrefix(cluster, `${lock}/`)).entries.some((entry) => {
+    const key = lockKeyOf(entry);
+    return key && BigInt(entry.create_revision) < token && (kindIn(key, lock) ?? "PERMIT") !== "PERMIT";
+  });
+}
+
+/**
  * Throws before a step that would delete a rival, if that key may be the user's own.
  * @param {Entry} entry
  */
@@ -144,4 +157,13 @@ function heldLockOf(name, queue) {
   });
 }
 
-module.exports = { askToHandOver, breakLock, findHolder, findOldestRival, isRival, listHeldLocks, refuseKeyInDoubt };
+module.exports = {
+  askToHandOver,
+  breakLock,
+  findHolder,
+  findOldestRival,
+  isBehindOtherKind,
+  isRival,
+  listHeldLocks,
+  refuseKeyInDoubt,
+};

@@ -7,6 +7,7 @@ const { wholeSeconds } = require("./durations.js");
 const { HandOver, LockLost, NotAcquired, Refused, warn } = require("./errors.js");
 const { Fence } = require("./fence.js");
 const { Guard } = require("./guard.js");
+const { isBehindOtherKind } = require("./held-locks.js");
 const { Writer } = require("./keys.js");
 const { CLOSED, RELEASED } = require("./leases.js");
 const { Meter } = require("./metrics.js");
@@ -40,7 +41,9 @@ class Hold {
   /** @type {Meter | undefined} set while the lock is held */
   #meter;
   #risksBeforeHold = 0;
-  /** The `await using` blocks of read locks within which it was taken. */
+  /** @type {Entry | undefined} the entry for which the queue was read */
+  #checkedEntry;
+  /** The `await using` blocks of read locks and permits within which it was taken. */
   #blocks = openBlocks();
   /** Whether the lock guards data in a database, so that its runs must enclose their transactions. */
   guardsDatabase = true;
@@ -79,12 +82,37 @@ class Hold {
 
   #newEntry() {
     // A nested reader must not wait: a waiter ahead of it would wait for the enclosing work.
-    const request = this.#isWithinOwnRead() ? { ...this.#request, wait_millis: 0 } : this.#request;
+    const request = this.#isWithinOwn("READ") ? { ...this.#request, wait_millis: 0 } : this.#request;
     return new Entry(this.#queues, this.name, request);
   }
 
-  #isWithinOwnRead() {
-    return this.#request.mode === "READ" && this.#heldByEnclosingWork().some(({ mode }) => mode === "READ");
+  /** @param {"READ" | "PERMIT"} mode */
+  #isWithinOwn(mode) {
+    return this.#request.mode === mode && this.#heldByEnclosingWork().some((it) => it.mode === mode);
+  }
+
+  /**
+   * Refuses a permit within a permit if another kind of lock waits between the two. It may wait for other permits.
+   * @param {Entry} entry a waiter
+   */
+  async #refuseBlockedPermit(entry) {
+    if (entry === this.#checkedEntry || !this.#isWithinOwn("PERMIT")) return;
+    this.#checkedEntry = entry;
+    const isBlocked = await isBehindOtherKind(this.#queues.cluster, this.#request.name, entry.token).catch((error) => {
+      // The next renewal wakes the wait, which repeats the read.
+      if (!(error instanceof Refused)) this.#checkedEntry = undefined;
+    });
+    if (!isBlocked || !this.#isWithinOwn("PERMIT")) return;
+    entry.refusal ??= this.#blockedByOwn("a permit of");
+    entry.lease.changed.notify();
+  }
+
+  /** @param {string} kind */
+  #blockedByOwn(kind) {
+    return new NotAcquired(
+      `${kind} ${this.name} would wait for itself: this work already holds one, and another kind of lock ` +
+        "waits in between. Use the hold that the work has",
+    );
   }
 
   /** Returns the locks of this name. Work that is not awaited inherits its scopes, so only open ones count. */
@@ -143,12 +171,8 @@ class Hold {
         signal?.throwIfAborted();
         if (this.guard.isReleased || this.guard.isAbandoned) throw new Refused(CLOSED);
         if (entry.refusal) throw entry.refusal;
-        if (entry.state === "NOT_ACQUIRED" && this.#isWithinOwnRead()) {
-          throw new NotAcquired(
-            `read lock ${this.name} would wait for itself: this work already holds it, and another kind of lock ` +
-              "waits in between. Use the hold that the work has",
-          );
-        }
+        if (entry.state === "NOT_ACQUIRED" && this.#isWithinOwn("READ")) throw this.#blockedByOwn("read lock");
+        if (entry.state === "QUEUED" && wait === Infinity) void this.#refuseBlockedPermit(entry);
         if ((entry.state === "NOT_ACQUIRED" && !wait) || (remaining <= 0 && entry.state === "QUEUED")) {
           const problems = cluster.members.problems();
           // The lock may have become free during an outage.
@@ -354,7 +378,7 @@ class Hold {
   /** `await using` reads this when its block begins. */
   get [Symbol.asyncDispose]() {
     const endBlock = this.guard.beginBlock();
-    if (this.#request.mode !== "READ") return endBlock;
+    if (this.#request.mode !== "READ" && this.#request.mode !== "PERMIT") return endBlock;
     const block = enterBlock(this.guard);
     return () => {
       block.isOpen = false;

@@ -162,3 +162,19 @@ withSandbox("a read lock within an await using block of itself does not wait beh
   await writer;
   await assert.rejects(client.readLock("x", { wait: 0 }), /was not free/);
 });
+
+withSandbox("a permit within a permit waits for other permits, but not behind a lock", async ({ client }) => {
+  const permit = () => client.semaphore("x", 2);
+  const untilKeys = (count) => until(async () => (await client.getPrefix("x/")).size === count);
+  const [other, outer] = [await permit(), await permit()];
+  const endBlock = outer[Symbol.asyncDispose];
+  const inner = permit();
+  await untilKeys(3);
+  const lock = client.lock("x", { wait: 60 });
+  await untilKeys(4);
+  await assert.rejects(permit(), /^NotAcquired.*would wait for itself/);
+  await other.release();
+  await (await inner).release();
+  await endBlock();
+  await lock;
+});

@@ -101,6 +101,12 @@ async def find_oldest_rival(cluster: Cluster, lock: str) -> tuple[Rival, Json] |
         limit *= 64
 
 
+async def is_behind_other_kind(cluster: Cluster, lock: str, token: int) -> bool:
+    """Return whether a key of another kind than a permit is ahead of a token in a lock's queue."""
+    rivals = await read_prefix(cluster, rivals_of(lock))
+    return any(it.token < token and it.kind != "PERMIT" for it in rivals.values())
+
+
 def refuse_key_in_doubt(entry: Json) -> None:
     """Fail before a step that would delete a rival, if that key may be the user's own."""
     if (key := lock_key_of(entry)) and key.is_in_doubt:

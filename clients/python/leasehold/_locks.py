@@ -14,10 +14,11 @@ from weakref import WeakValueDictionary
 from ._attempts import LEADER_SILENCE_SECONDS, SILENCE_SECONDS
 from ._batches import Batches
 from ._callbacks import Callbacks
-from ._claims import BaseClaim, Stop, open_scopes
+from ._claims import BaseClaim, Scope, Stop, open_scopes
 from ._cluster import NO_STREAM, Cluster, Origin, encode, to_bytes
 from ._errors import Error, NotAcquired, Refused, Unavailable
 from ._guarded_writes import WritingClaim
+from ._held_locks import is_behind_other_kind
 from ._http import Json, Member
 from ._leader_search import LeaderSearch
 from ._leases import CLOSED, MAX_HOLD_ENDED, RELEASED, Lease, Leases, State
@@ -311,7 +312,7 @@ class Claim(WritingClaim):
     def refuse_deadlock(self, wait: Duration | None) -> None:
         """Fail if the calling thread or task would wait without a limit for the end of its own work.
 
-        A read lock within a read lock of its name fails later, if it has to wait. The waiter that it would wait for
+        A read lock or permit within another of its name fails later, if it is behind another kind of lock. That waiter
         waits for the enclosing work.
         """
         self._is_nested_read = self._request["mode"] == "READ" and self._note_read()
@@ -332,9 +333,32 @@ class Claim(WritingClaim):
         if first and first.token and first.state != "lost":
             return True
         self.locks.readers[reader] = self
-        return any(
-            isinstance(it := scope.claim, Claim) and it._request["mode"] == "READ" and self._has_name_of(it)
-            for scope in open_scopes()
+        return self._is_within_own("READ", open_scopes())
+
+    def _is_within_own(self, mode: Mode, scopes: list[Scope]) -> bool:
+        claims = (scope.claim for scope in scopes if scope.is_open)
+        return self._request["mode"] == mode and any(
+            isinstance(it, Claim) and it._request["mode"] == mode and self._has_name_of(it) for it in claims
+        )
+
+    async def _refuse_blocked_permit(self) -> bool:
+        """Fail if another kind of lock waits between this permit and the enclosing one. Return False in an outage."""
+        try:
+            is_blocked = await is_behind_other_kind(self.cluster, self.name, self.token)
+        except Unavailable:
+            await self.cluster.members.pause()
+            return False
+        except Refused:
+            # The wait itself needs no read.
+            return True
+        if is_blocked and self._is_within_own("PERMIT", self.enclosing):
+            raise self._blocked_by_own("a permit")
+        return True
+
+    def _blocked_by_own(self, kind: str) -> RuntimeError:
+        return RuntimeError(
+            f"lock {self.name} is not reentrant, and this work already holds {kind} while another kind of lock waits, "
+            "so it would wait for itself; pass the hold on instead"
         )
 
     def _waits_for(self, held: list[object]) -> bool:
@@ -396,10 +420,7 @@ class Claim(WritingClaim):
         except NotAcquired:
             if not self._is_nested_read:
                 raise
-            raise RuntimeError(
-                f"lock {self.name} is not reentrant, and this work already holds it for reading while another kind of "
-                "lock waits, so it would wait for itself; pass the hold on instead"
-            ) from None
+            raise self._blocked_by_own("it for reading") from None
         self.begin_hold(meter)
 
     async def wait_until_held(self, limit: float, begun: float) -> None:
@@ -417,6 +438,8 @@ class Claim(WritingClaim):
         self.locks.claims.add(self)
         entry = first = self._join(limit)
         joined, burst = clock(), 0
+        is_nested_permit = limit == math.inf and self._is_within_own("PERMIT", self.enclosing)
+        checked: _Entry | None = None
         while entry.state != "HELD" or entry.lease.state != "alive":
             remaining = (begun + limit if entry.state == "QUEUED" else answer_due) - clock()
             if entry is first and not entry.state:
@@ -439,6 +462,8 @@ class Claim(WritingClaim):
                 spawn(entry.leave())
                 answer_due = max(begun + limit, connected + self._answer_seconds(limit))
                 entry = self._join(limit)
+            elif is_nested_permit and is_queued and entry is not checked:
+                checked = entry if await self._refuse_blocked_permit() else None
             else:
                 await entry.lease.wait(remaining)
 

@@ -311,3 +311,21 @@ def test_a_nested_read_lock_fails_instead_of_waiting_for_a_writer(client, until,
         writer.result(30)
 
     in_thread(read).result(30)
+
+
+def test_a_nested_permit_waits_for_other_permits_but_not_behind_a_lock(client, until):
+    def when_queued(count, step):
+        until(lambda: len(client.get_prefix("x/")) == count)
+        return step()
+
+    def nest():
+        other = client.semaphore("x", 2)
+        with client.semaphore("x", 2):
+            in_thread(lambda: when_queued(3, other.release))
+            client.semaphore("x", 2).release()
+            lock = in_thread(lambda: client.lock("x").release())
+            with pytest.raises(RuntimeError, match=r"holds a permit.*itself"):
+                when_queued(2, lambda: client.semaphore("x", 2))
+        lock.result(30)
+
+    in_thread(nest).result(30)
