@@ -9,12 +9,21 @@ const { hasCode, StaleSnapshot, textOf, warn } = require("./errors.js");
  */
 
 const AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode";
+const RESUMED_AUTO_COMMIT =
+  "on MariaDB and MySQL, hold.fence needs auto-commit to be off, or a statement after a deadlock would be stored " +
+  "without the fence. Use hold.transaction, or begin with SET autocommit = 0 instead of BEGIN, and send " +
+  "SET autocommit = 1 after the commit or rollback";
 // An error frees the row at once, and fails all statements until the rollback.
 const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
-const READ_ROW = "SELECT CONCAT(token, ' ', uses) FROM leasehold_fence";
+// These identify a table, whatever address leads to it. Servers in containers can share a host name and port, so both
+// include the server's start time, which is in the upper bits of UUID_SHORT().
+const TABLE_ON_POSTGRES =
+  "extract(epoch FROM pg_postmaster_start_time()), current_database(), CAST(to_regclass('leasehold_fence') AS oid)";
+const TABLE_ON_MYSQL = "UUID_SHORT() >> 24, @@hostname, @@port, DATABASE()";
 // Linux rejects a longer TCP keepalive time.
 const KEEPALIVE_SECONDS_MAX = 32767;
 const NO_SAVEPOINT_ERRNO = 1305;
+const IN_TRANSACTION_ERRNO = 1568;
 
 /**
  * Returns whether PostgreSQL has rejected a statement because of an earlier error in its transaction.
@@ -53,6 +62,8 @@ class Standard {
   resumesAutoCommit = false;
   /** Whether `begin` turns auto-commit off. `restore` then commits, so a commit or rollback must be decided first. */
   suspendsAutoCommit = false;
+  /** Identifies the table in which `lockRow` has locked a row. */
+  lockedTable = "";
 
   /** @param {Execute} execute */
   constructor(execute) {
@@ -62,6 +73,17 @@ class Standard {
   /** @param {string} hex the bytes of a lock's name */
   literal(hex) {
     return `x'${hex}'`;
+  }
+
+  /** Throws if statements would commit by themselves after the database has rolled back. */
+  async requireAutoCommitOff() {
+    if (this.resumesAutoCommit && (await this.execute("SELECT @@autocommit")) === "1")
+      throw new TypeError(RESUMED_AUTO_COMMIT);
+  }
+
+  /** Returns what `lockedTable` would be, without waiting for a row. */
+  async findTable() {
+    return "";
   }
 
   /** Completes the fences, after `begin` and a call of `lockRow` for each lock. */
@@ -149,12 +171,18 @@ class Postgres extends Standard {
       INSERT INTO leasehold_fence AS f (name, token, uses) SELECT ${name}, ${token}, 1
       WHERE txid_current() = ${this.#transaction} ON CONFLICT (name)
       DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1
-      RETURNING CONCAT(token, ' ', xmin)`);
-    const [stored, writer = ""] = row.split(" ");
+      RETURNING concat_ws(' ', token, xmin, ${TABLE_ON_POSTGRES})`);
+    const [stored, writer = "", ...table] = row.split(" ");
     if (!stored) throw new TypeError(AUTO_COMMIT);
     this.#writer = writer;
+    this.lockedTable = table.join(" ");
     if (BigInt(stored) > token) await this.execute(ABORT).catch(() => {});
     return BigInt(stored);
+  }
+
+  /** @override */
+  findTable() {
+    return this.execute(`SELECT concat_ws(' ', ${TABLE_ON_POSTGRES})`);
   }
 
   /**
@@ -217,15 +245,23 @@ class MariaDb extends Standard {
     await this.#step(
       `INSERT INTO leasehold_fence (name, token, uses) VALUES (${name}, 0, 0) ON DUPLICATE KEY UPDATE uses = uses`,
     );
-    const latest = await this.#step(`${READ_ROW} WHERE name = ${name} FOR UPDATE`);
-    if (!latest) await this.#fail(new RangeError("the name does not fit the column of leasehold_fence"));
-    const stored = BigInt(latest.replace(/ .*/, ""));
-    if (stored > token) {
+    const row = await this.#step(
+      `SELECT CONCAT_WS(' ', token, uses, ${TABLE_ON_MYSQL}) FROM leasehold_fence WHERE name = ${name} FOR UPDATE`,
+    );
+    if (!row) await this.#fail(new RangeError("the name does not fit the column of leasehold_fence"));
+    const [stored = "", uses, ...table] = row.split(" ");
+    if (BigInt(stored) > token) {
       await this.#rollBack();
-      return stored;
+      return BigInt(stored);
     }
-    this.#lockedRows.push({ name, token, latest });
+    this.lockedTable = table.join(" ");
+    this.#lockedRows.push({ name, token, latest: `${stored} ${uses}` });
     return token;
+  }
+
+  /** @override */
+  findTable() {
+    return this.execute(`SELECT CONCAT_WS(' ', ${TABLE_ON_MYSQL})`);
   }
 
   /**
@@ -235,7 +271,7 @@ class MariaDb extends Standard {
   async finish() {
     for (const { name, token, latest } of this.#lockedRows) {
       // InnoDB accepts writes from an older snapshot, which only a plain read shows.
-      if ((await this.#step(`${READ_ROW} WHERE name = ${name}`)) !== latest)
+      if ((await this.#step(`SELECT CONCAT(token, ' ', uses) FROM leasehold_fence WHERE name = ${name}`)) !== latest)
         await this.#fail(new StaleSnapshot("the snapshot is older than the fence; repeat the transaction"));
       await this.#step(`UPDATE leasehold_fence SET token = ${token}, uses = uses + 1 WHERE name = ${name}`);
     }
@@ -312,11 +348,14 @@ class MySql extends MariaDb {
   }
 
   /**
-   * Finds only explicit transactions: without auto-commit, a savepoint always lasts.
+   * MySQL rejects this statement within a transaction.
    * @override
    */
   async isInTransaction() {
-    return (await this.execute("SELECT @@autocommit")) === "1" && !(await this.isAutoCommit());
+    return this.execute("SET @@transaction_read_only = @@transaction_read_only").then(
+      () => false,
+      (error) => Object(error).errno === IN_TRANSACTION_ERRNO,
+    );
   }
 }
 
