@@ -99,12 +99,12 @@ final class Settings {
       return former;
     }
     if (formerData.hasRun() && !current.location().hasRun()) {
-      report.warn(
-          "not using the member's data in "
-              + formerData.directory()
-              + ": etcd's settings select "
+      report.error(
+          "etcd's settings select "
               + current.location().directory()
-              + "; check the name and the data directory");
+              + ", where the member would start empty, but "
+              + formerData.directory()
+              + " holds a member's data; correct the name or the data directory, or choose one of the two with --data-dir");
     }
     report.addAll(ofEtcdFile);
     current.reportUseOf(etcd, report);

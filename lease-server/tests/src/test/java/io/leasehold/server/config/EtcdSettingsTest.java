@@ -182,6 +182,24 @@ final class EtcdSettingsTest {
   }
 
   @Test
+  void variablesThatLeadAwayFromTheMembersDataAreRefused() throws IOException {
+    write("old/started", "");
+    write("old/reads-etcd-variables", "");
+    String line = "LEASEHOLD_DEFAULT_DATA_DIR=DIR/old ETCD_DATA_DIR=DIR/new";
+    var unused = read(line);
+    assertThat(report.errors())
+        .singleElement()
+        .asString()
+        .contains("new, where the member would start empty", "old holds", "--data-dir");
+
+    Path chosen = directory.resolve("new");
+    assertThat(valid(line + " --data-dir DIR/new").dataDirectory()).isEqualTo(chosen);
+    write("new/started", "");
+    write("new/reads-etcd-variables", "");
+    assertThat(valid(line).dataDirectory()).as("a restart").isEqualTo(chosen);
+  }
+
+  @Test
   void unenforcedSecurityFlagIsAnErrorAlsoAfterTheFirstStart() throws IOException {
     write("d/started", "");
     write("d/reads-etcd-variables", "");
