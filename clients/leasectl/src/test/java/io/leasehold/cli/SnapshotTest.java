@@ -188,6 +188,23 @@ final class SnapshotTest {
   }
 
   @Test
+  void aCopyOfEtcdsDatabaseNeedsItsLogOrSkipWal() throws Exception {
+    Path stopped = OF_ETCD.resolveSibling("stopped-etcd-3.5/member");
+    String copy = Files.copy(stopped.resolve("snap/db"), temp.resolve("db")).toString();
+    String restore = "snapshot restore " + copy + " --skip-hash-check --data-dir=" + temp;
+
+    CommandResult refused = run((restore + "/a").split(" ", -1));
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.err()).contains("--etcd-wal-dir", "--skip-wal");
+    assertThat(files()).containsExactly("db");
+
+    String withLog = restore + "/a --etcd-wal-dir=" + stopped.resolve("wal");
+    assertThat(run(withLog.split(" ", -1)).code()).isZero();
+    assertThat(run((restore + "/b --skip-wal").split(" ", -1)).code()).isZero();
+    assertThat(restore("c", "--skip-hash-check").code()).as("a snapshot has no log").isZero();
+  }
+
+  @Test
   void anInterruptedRestoreStartsNoMemberAndCanBeRepeated() throws Exception {
     Path data = temp.resolve("data");
     Path interrupted = temp.resolve("interrupted");

@@ -85,8 +85,11 @@ final class RestoreCommand {
       progress.stage("Verifying " + file);
       try (BackupReader backup =
           BackupReader.open(input.path(), !flags.isSet("skip-hash-check"), log)) {
-        if (backup.isEtcdDatabase() && log == null) {
-          call.note("Warning: changes that are only in etcd's write-ahead log are not restored");
+        if (backup.isEtcdDatabase() && log == null && !flags.isSet("skip-wal")) {
+          throw CommandException.failed(
+              file
+                  + " is a copy of etcd's database, whose latest changes may be only in etcd's write-ahead log; specify the"
+                  + " log's directory (member/wal) with --etcd-wal-dir, or use --skip-wal and lose those changes");
         }
         long changes = backup.countChanges();
         progress.stage(() -> stage(backup.changesRead(), changes));
