@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.RangeResponse;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.api.etcdserverpb.StatusResponse;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -39,6 +42,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests backups from a scripted server, and the data directories restored from them. */
 @Timeout(60)
@@ -141,10 +146,49 @@ final class SnapshotTest {
       assertThat(result.code()).as(result.err()).isZero();
       assertThat(result.err()).endsWith("Saving from " + member.endpoint() + "\n");
       assertThat(file).hasBinaryContent(sent);
-
-      assertThat(CommandResult.at(cutOff.endpoint(), "snapshot", "save", file.toString()).err())
-          .contains("has no leader", "may lack");
     }
+  }
+
+  private void failReads(int count, Status error) {
+    AtomicInteger reads = new AtomicInteger();
+    member.on(
+        KVGrpc.getRangeMethod(),
+        request -> {
+          if (!request.getSerializable() && reads.incrementAndGet() <= count) {
+            throw error.asRuntimeException();
+          }
+          return RangeResponse.getDefaultInstance();
+        });
+  }
+
+  /** A member that is behind may still know a leader. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void aStaleStateReplacesABackupOnlyOnRequest(long leader) throws Exception {
+    Path file = Files.writeString(temp.resolve("backup.db"), "good");
+    withStatus(member, leader);
+    failReads(Integer.MAX_VALUE, Status.UNAVAILABLE);
+
+    CommandResult refused = run("snapshot", "save", file.toString(), "--command-timeout=1s");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.err()).contains("add --allow-stale");
+    assertThat(file).hasContent("good");
+
+    CommandResult saved = run("snapshot", "save", file.toString(), "--allow-stale");
+    assertThat(saved.err().contains("has no leader, so the backup may lack"))
+        .isEqualTo(leader == 0);
+    assertThat(file).hasBinaryContent(sent);
+  }
+
+  @Test
+  void neitherAnElectionNorAnAlarmFailsABackup() throws Exception {
+    Path file = temp.resolve("backup.db");
+    CommandResult saved = new CommandResult(0, "Snapshot saved at " + file + "\n", "");
+    withStatus(member, 0);
+    failReads(2, Status.UNAVAILABLE.withDescription("etcdserver: no leader"));
+    assertThat(run("snapshot", "save", file.toString())).isEqualTo(saved);
+    failReads(Integer.MAX_VALUE, Status.DATA_LOSS.withDescription("etcdserver: corrupt cluster"));
+    assertThat(run("snapshot", "save", file.toString())).isEqualTo(saved);
   }
 
   private Path gzip(String name, byte[] content) throws IOException {

@@ -76,6 +76,13 @@ final class ComposeScriptTest {
   }
 
   @Test
+  void backupPassesOnTheFlagThatLeasectlAdvises() {
+    assertThat(run("backup a.db --other").exitCode()).isEqualTo(2);
+    assertThat(run("backup a.db --allow-stale").exitCode()).isZero();
+    assertThat(directory.resolve("calls")).content().contains(".db --allow-stale");
+  }
+
+  @Test
   void recoverPassesOnTheFlagsThatLeasectlAdvises() {
     assertThat(run("recover n1 0 --lost n2,n3 --user=root:secret").exitCode()).isZero();
     assertThat(directory.resolve("calls"))

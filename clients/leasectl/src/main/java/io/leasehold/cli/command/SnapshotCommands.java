@@ -1,12 +1,17 @@
 package io.leasehold.cli.command;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.backup.BackupFile;
 import io.leasehold.backup.Digest;
 import io.leasehold.backup.FileStatus;
+import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.output.GoText;
 import io.leasehold.cli.wire.WireException;
 import java.io.IOException;
@@ -24,6 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotCommands {
   private static final int TENTHS = 10;
   private static final long LINE_EVERY_NANOS = 1_000_000_000;
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+  /** A member answers this linearizable read only when it has all acknowledged changes. */
+  private static final RangeRequest READ =
+      RangeRequest.newBuilder()
+          .setKey(ByteString.copyFromUtf8("health"))
+          .setCountOnly(true)
+          .build();
 
   private SnapshotCommands() {}
 
@@ -33,7 +46,11 @@ final class SnapshotCommands {
             "snapshot save",
             "<filename>",
             "Saves a backup of a running member's state",
-            SnapshotCommands::save),
+            SnapshotCommands::save,
+            Flag.toggle(
+                "allow-stale",
+                "save the state of a member that has no leader or is behind; it may lack the"
+                    + " latest changes")),
         CliCommand.of(
                 "snapshot status",
                 "<filename>",
@@ -49,14 +66,19 @@ final class SnapshotCommands {
       throw CommandException.failed(file + ": this is a directory; specify the output file");
     }
     Iterator<Source> sources = sources(call).iterator();
+    boolean allowsStale = call.flags().isSet("allow-stale");
+    long deadlineNanos = call.clocks().nanoTime() + call.settings().commandTimeout().toNanos();
     while (true) {
       Source source = sources.next();
       if (call.settings().endpoints().size() > 1) {
         call.note("Saving from " + source.endpoint());
       }
       try {
+        if (!allowsStale) {
+          awaitUpToDate(call, source, deadlineNanos);
+        }
         save(call, source.endpoint(), file);
-        if (source.status() != null && source.status().getLeader() == 0) {
+        if (allowsStale && source.status() != null && source.status().getLeader() == 0) {
           call.note(
               "Warning: "
                   + source.endpoint()
@@ -70,6 +92,28 @@ final class SnapshotCommands {
         }
         call.note(source.endpoint() + ": " + e.getMessage());
       }
+    }
+  }
+
+  /** Retries until the deadline, so that an election does not fail a scheduled backup. */
+  private static void awaitUpToDate(Invocation call, Source source, long deadlineNanos)
+      throws InterruptedException {
+    while (true) {
+      try {
+        call.wire().callAt(source.endpoint(), KVGrpc.getRangeMethod(), READ);
+        return;
+      } catch (WireException e) {
+        if (e.code() != Status.Code.UNAVAILABLE && e.code() != Status.Code.DEADLINE_EXCEEDED) {
+          // The alarm CORRUPT, for one, refuses reads but no backups.
+          return;
+        } else if (source.status() == null) {
+          throw e;
+        } else if (call.clocks().nanoTime() - deadlineNanos >= 0) {
+          throw e.withAdvice(
+              "the member may lack the latest changes. To save its state anyway, add --allow-stale");
+        }
+      }
+      call.clocks().pause(RETRY_PAUSE);
     }
   }
 

@@ -42,6 +42,11 @@ public final class WireException extends RuntimeException {
     return text.equals(Failures.UNKNOWN_HOST) ? "unknown host" : text;
   }
 
+  /** Returns this failure with what the user can do about it. */
+  public WireException withAdvice(String advice) {
+    return new WireException(code, getMessage() + "; " + advice, getCause());
+  }
+
   public Status.Code code() {
     return code;
   }
