@@ -278,13 +278,16 @@ final class LockCommand {
   private int runUnder(Session session, Claim lock) throws InterruptedException {
     Duration ttl = session.ttl();
     String key = lock.key().text();
-    String token = Long.toString(lock.fencingToken());
+    String revision = Long.toString(lock.fencingToken());
+    // A fence would reject all holders of permits but the newest. The empty value also hides the
+    // token of an outer lock.
+    String token = permits.isPresent() ? "" : revision;
     long deadlineMillis = call.clocks().wallMillis() + lock.remaining().toMillis();
     Map<String, String> environment =
         new HashMap<>(
             Map.of(
                 "ETCD_LOCK_KEY", key,
-                "ETCD_LOCK_REV", token,
+                "ETCD_LOCK_REV", revision,
                 "LEASE_LOCK_NAME", name,
                 "LEASE_LOCK_KEY", key,
                 "LEASE_LOCK_TOKEN", token,
