@@ -44,6 +44,7 @@ final class HandOverCommand {
             .setWithinMillis(
                 flags.has("within") ? positive("within", flags.duration("within").toMillis()) : 0)
             .build();
+    call.wire().requireOneCluster();
     // Without a token, a second attempt could hit the next holder.
     Repeat repeat = flags.has("token") ? Repeat.SAFE : Repeat.NEVER;
     HandOverResponse answer = call.sendToLeasehold(LocksGrpc.getHandOverMethod(), request, repeat);

@@ -57,6 +57,7 @@ final class LeaseCommands {
     String ttl = call.argument("lease grant command needs TTL argument");
     long seconds = Numbers.decimal(ttl, "TTL", ExitCode.BAD_ARGUMENTS);
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+    call.wire().requireOneCluster();
     try {
       // If the response is lost, the lease simply expires.
       call.print(call.printer().granted(call.ask(LeaseGrpc.getLeaseGrantMethod(), request)));

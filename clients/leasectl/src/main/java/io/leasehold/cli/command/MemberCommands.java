@@ -223,6 +223,7 @@ final class MemberCommands {
 
   private static void moveLeader(Invocation call) throws InterruptedException {
     String id = call.argument("move-leader command needs 1 argument");
+    call.wire().requireOneCluster();
     long target = MembershipCommands.memberId(call, id);
     List<String> endpoints = call.settings().endpoints();
     for (String endpoint : endpoints) {
@@ -262,6 +263,7 @@ final class MemberCommands {
 
   private static void disarm(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "alarm disarm command accepts no arguments");
+    call.wire().requireOneCluster();
     AlarmResponse listed = alarms(call);
     AlarmResponse.Builder ended = AlarmResponse.newBuilder();
     for (AlarmMember alarm : listed.getAlarmsList()) {

@@ -42,6 +42,7 @@ final class ReplaceCommand {
             "member replace command needs the member to replace and the peer URL of the new one");
     String replaced = arguments.get(0);
     String peerUrl = arguments.get(1);
+    call.wire().requireOneCluster();
     List<Member> members = MembershipCommands.list(call);
     if (isComplete(members, replaced, peerUrl)) {
       call.print(

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +44,12 @@ public final class FailoverClient implements AutoCloseable {
     NEVER
   }
 
+  /** Limits how long a member that is down delays a change, once another member has answered. */
+  private static final Duration STRAGGLERS_MAX = Duration.ofMillis(500);
+
   final Transport transport;
   private final WireSettings settings;
+  private volatile boolean isOneCluster;
 
   public FailoverClient(WireSettings settings) {
     this.settings = settings;
@@ -67,6 +72,9 @@ public final class FailoverClient implements AutoCloseable {
    */
   public <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Repeat repeat)
       throws InterruptedException {
+    if (repeat == Repeat.NEVER) {
+      requireOneCluster();
+    }
     Calls.Repeat how = repeat == Repeat.SAFE ? Calls.Repeat.READ : Calls.Repeat.NEVER;
     return await(transport.calls().send(method, request, how, this::exception));
   }
@@ -77,6 +85,7 @@ public final class FailoverClient implements AutoCloseable {
    * @throws WireException as {@link #call} does
    */
   public PutResponse put(PutRequest request, Duration ttl) throws InterruptedException {
+    requireOneCluster();
     return await(
         new ExpiringPut(transport.calls(), request, ttl, new SecureLeaseIds(), this::exception)
             .start());
@@ -158,15 +167,52 @@ public final class FailoverClient implements AutoCloseable {
         ClientCalls.blockingServerStreamingCall(at(endpoint).channel(), method, options, request));
   }
 
-  /** Returns why an endpoint does not belong with the others, for each such endpoint. */
-  public Map<String, String> strangers(List<String> endpoints) {
+  /**
+   * Ensures that a change cannot go to the wrong cluster. {@link Repeat#NEVER} implies this check.
+   *
+   * @throws WireException if the endpoints belong to several clusters that have a leader
+   */
+  public void requireOneCluster() {
+    if (!isOneCluster) {
+      Optional<String> conflict = survey(settings.endpoints(), STRAGGLERS_MAX).conflict();
+      if (conflict.isPresent()) {
+        throw new WireException(Status.Code.FAILED_PRECONDITION, conflict.get());
+      }
+      isOneCluster = true;
+    }
+  }
+
+  /**
+   * Asks the endpoints for their incarnations, if there are several.
+   *
+   * @param stragglersMax how long to wait for the other endpoints after the first report
+   */
+  private IncarnationSurvey survey(List<String> endpoints, Duration stragglersMax) {
     Map<String, CompletableFuture<Optional<IncarnationReport>>> asked = new LinkedHashMap<>();
     if (endpoints.size() > 1) {
       endpoints.forEach(endpoint -> asked.put(endpoint, IncarnationProbe.ask(at(endpoint))));
     }
+    CompletableFuture<Void> ended =
+        CompletableFuture.allOf(asked.values().toArray(new CompletableFuture<?>[0]));
+    Runnable startTimer =
+        () -> {
+          var unused =
+              ended.completeOnTimeout(null, stragglersMax.toMillis(), TimeUnit.MILLISECONDS);
+        };
+    for (CompletableFuture<Optional<IncarnationReport>> probe : asked.values()) {
+      var unused = probe.thenAccept(report -> report.ifPresent(one -> startTimer.run()));
+    }
+    ended.join();
     Map<String, IncarnationReport> reports = new LinkedHashMap<>();
-    asked.forEach((endpoint, report) -> report.join().ifPresent(one -> reports.put(endpoint, one)));
-    IncarnationSurvey survey = new IncarnationSurvey(endpoints, reports);
+    asked.forEach(
+        (endpoint, probe) ->
+            probe.getNow(Optional.empty()).ifPresent(one -> reports.put(endpoint, one)));
+    return new IncarnationSurvey(endpoints, reports);
+  }
+
+  /** Returns why an endpoint does not belong with the others, for each such endpoint. */
+  public Map<String, String> strangers(List<String> endpoints) {
+    IncarnationSurvey survey = survey(endpoints, settings.commandTimeout());
     Map<String, String> problems = new LinkedHashMap<>();
     ClusterIncarnation own = survey.prevailing().orElse(null);
     if (own != null) {
