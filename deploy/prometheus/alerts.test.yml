@@ -210,8 +210,12 @@ tests:
     input_series:
       - series: 'leasehold_state_size_bytes{job="leasehold",instance="n1"}'
         values: '1800000000x30'
+      - series: 'etcd_server_quota_backend_bytes{job="leasehold",instance="n1"}'
+        values: '2147483648x30'
       - series: 'leasehold_state_size_bytes{job="leasehold",instance="n2"}'
-        values: '1600000000x30'
+        values: '6800000000x30'
+      - series: 'etcd_server_quota_backend_bytes{job="leasehold",instance="n2"}'
+        values: '8589934592x30'
     alert_rule_test:
       - eval_time: 2m
         alertname: LeaseholdStateNearQuota

@@ -390,9 +390,8 @@ groups:
   - name: leasehold-resources
     rules:
       - alert: LeaseholdStateNearQuota
-        # 80% of the default quota. Adjust this number if you set --quota-backend-bytes.
         expr: |
-          leasehold_state_size_bytes > 0.8 * 2147483648
+          leasehold_state_size_bytes > 0.8 * etcd_server_quota_backend_bytes
           unless on (cluster, job, instance) leasehold:target:duplicate
         for: 1m
         labels:
