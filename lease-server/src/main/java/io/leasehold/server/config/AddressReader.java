@@ -61,6 +61,9 @@ final class AddressReader {
     HttpUrl listenPeer = listenPeer(listenPeers, advertisedPeer);
     checkPeerPort(listenPeers, listenPeer, advertisedPeers);
     SortedMap<String, HttpUrl> members = members(advertisedPeers, hasRun);
+    if (isComplete && settings.get(Option.LISTEN_PEER_URLS) == null) {
+      checkDefaultPeerPort(listenPeer, members, hasRun);
+    }
     boolean isTemporary =
         isComplete && listenPeer.port() == 0 && members.size() == 1 && !isJoining();
     if (isTemporary) {
@@ -146,14 +149,29 @@ final class AddressReader {
     }
     if (advertised.get(0).isWildcard()) {
       error(notConnectable(advertiseSetting, advertised.get(0)));
-    } else if (settings.get(Option.LISTEN_PEER_URLS) == null && !advertised.get(0).equals(listen)) {
-      HttpUrl told = advertised.get(0);
-      if (!told.isLoopback() || told.port() != listen.port()) {
-        report.warn(
-            advertiseSetting.complaint(
-                "this member listens for other members on " + listen + " only",
-                "set --listen-peer-urls"));
-      }
+    }
+  }
+
+  /**
+   * Refuses a new member that other machines cannot reach. A member that has run, or that replaces
+   * itself unattended, may be reached through a local proxy, so it gets only a warning.
+   */
+  private void checkDefaultPeerPort(HttpUrl listen, Map<String, HttpUrl> members, boolean hasRun) {
+    HttpUrl own = members.getOrDefault(name, listen);
+    if (own.isLoopback() && own.port() == listen.port()) {
+      return;
+    }
+    String line =
+        "other members connect to "
+            + own
+            + ", but this member listens for them on "
+            + listen
+            + " only; set --listen-peer-urls";
+    boolean isNew = !hasRun && !new Values(settings, report).isSet(Option.AUTO_REPLACE_MEMBER);
+    if (isNew && !own.isLoopback() && (members.size() > 1 || isJoining())) {
+      report.error(line);
+    } else {
+      report.warn(line);
     }
   }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that etcd's flags, variables and file configure a member. */
 final class EtcdSettingsTest {
@@ -121,6 +122,7 @@ final class EtcdSettingsTest {
             """
             ETCD_NAME="n4" ETCD_INITIAL_CLUSTER="n1=http://n1:2380,=http://n3:2380,n4=http://n4:2380"
             ETCD_INITIAL_ADVERTISE_PEER_URLS="http://n4:2380" ETCD_INITIAL_CLUSTER_STATE="existing"
+            --listen-peer-urls http://0.0.0.0:2380
             """);
     assertThat(config.name()).isEqualTo("n4");
     assertThat(config.cluster().isExisting()).isTrue();
@@ -129,7 +131,29 @@ final class EtcdSettingsTest {
         .containsExactly(
             "using ETCD_INITIAL_ADVERTISE_PEER_URLS, ETCD_INITIAL_CLUSTER,"
                 + " ETCD_INITIAL_CLUSTER_STATE, ETCD_NAME from the environment");
-    assertThat(report.warnings()).singleElement().asString().endsWith("set --listen-peer-urls");
+    assertThat(report.warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--initial-cluster default=http://a:2380,b=http://b:2380",
+        "--initial-advertise-peer-urls http://a:2380 --initial-cluster-state existing"
+      })
+  void aNewMemberThatOtherMachinesCannotReachIsRefused(String cluster) throws IOException {
+    String line = cluster + " --data-dir DIR/d";
+    String problem =
+        "other members connect to http://a:2380, but this member listens for them on"
+            + " http://localhost:2380 only; set --listen-peer-urls";
+    var unused = read(line);
+    assertThat(report.errors()).containsExactly(problem);
+
+    unused = valid(line + " --listen-peer-urls http://localhost:2380");
+    assertThat(report.warnings()).as("behind a proxy").isEmpty();
+    unused = valid(line + " --auto-replace-member");
+    write("d/started", "");
+    unused = valid(line);
+    assertThat(report.warnings()).as("a restart").containsExactly(problem);
   }
 
   @Test

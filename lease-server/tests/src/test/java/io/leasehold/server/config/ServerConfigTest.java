@@ -211,6 +211,7 @@ final class ServerConfigTest {
         write(
             """
             name: a
+            listen-peer-urls: http://a:2380
             initial-cluster:
               - a=http://a:2380
               - b=http://b:2380
