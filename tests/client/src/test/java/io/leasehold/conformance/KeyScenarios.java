@@ -214,6 +214,8 @@ abstract class KeyScenarios {
 
           String inDoubt = lock + "/694d8e2f1a3b5c07";
           rival.run("put-for " + inDoubt + " host 60", "put-for " + inDoubt + " host 60");
+          assertThat(client.ask("break " + lock)).as("beside a key with a TTL").isEqualTo("free");
+          observer.keys().put(inDoubt, "host", observer.leases().grant(TTL).id());
           assertThat(client.ask("break " + lock)).startsWith("error").contains(inDoubt);
           assertThat(observer.keys().get(inDoubt)).isPresent();
         });

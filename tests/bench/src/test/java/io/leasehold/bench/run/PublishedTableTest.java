@@ -68,8 +68,10 @@ final class PublishedTableTest {
     }
 
     assertThat(page)
-        .contains("$1 etcd", "$1 curator", "$1 journalled", "¹ Different", "## Measure again")
-        .doesNotContain("Commit `");
+        .contains("$1 etcd", "$1 curator", "$1 journalled", "¹ Different", "## Measure again");
+    String[] aroundWideTable = page.split("<!-- /?figures: wide -->", -1);
+    assertThat(aroundWideTable[0] + aroundWideTable[2]).doesNotContain("Commit `");
+    assertThat(aroundWideTable[1]).contains("Commit `");
   }
 
   @Test
