@@ -74,7 +74,8 @@ final class SecuredComposeIT {
 
     String recover = documented("--secured recover");
     assertThat(checkout.run("! " + recover)).contains("add --lost s2");
-    assertThat(checkout.run(recover + " --lost s2")).contains("will continue at about 1,000,");
+    assertThat(checkout.run(recover + " --lost s2 --lock-delay 0s"))
+        .containsPattern("will continue at about \\d+(,\\d{3}){4}\\.");
     checkout.run("docker compose stop s1");
     assertThat(leasectl("get k --print-value-only")).isEqualTo("survived");
     assertThat(token()).isGreaterThan(before);

@@ -7,6 +7,7 @@ import io.leasehold.api.v1.LogResponse;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.backup.Restore;
 import io.leasehold.cli.flag.Flag;
+import io.leasehold.cli.wire.StartingMembers;
 import io.leasehold.cli.wire.WireException;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStoreException;
@@ -219,7 +220,8 @@ final class RecoverCommand {
           }
         } catch (WireException e) {
           call.terminal().err().println(url + ": " + e.getMessage());
-          mayRun |= !e.isUnreachable();
+          boolean hasNoLog = StartingMembers.isWaitingToBootstrap(String.valueOf(e.getMessage()));
+          mayRun |= !e.isUnreachable() && !hasNoLog;
         }
       }
     }

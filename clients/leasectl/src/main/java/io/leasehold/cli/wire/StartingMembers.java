@@ -18,6 +18,11 @@ public final class StartingMembers {
 
   private StartingMembers() {}
 
+  /** Returns whether an explained failure is that of an empty member that waits for its peers. */
+  public static boolean isWaitingToBootstrap(String explained) {
+    return explained.contains("must be up to bootstrap the cluster");
+  }
+
   /** Returns the text of a failure, with what the first starting member waits for. */
   public static String explain(String failure, List<String> endpoints, @Nullable SSLContext tls) {
     if (failure.contains("is starting")
