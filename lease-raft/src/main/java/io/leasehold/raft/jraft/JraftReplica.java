@@ -16,6 +16,7 @@ import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.ElectionTimeoutFile;
 import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter;
 import io.leasehold.raft.jraft.health.EngineHealth;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,9 +55,10 @@ import org.jspecify.annotations.Nullable;
  * from any thread.
  */
 public final class JraftReplica implements Replica, ReplicatedLog {
-  private static final long LOG_CHECK_MILLIS = 1_000;
+  private static final long FILE_CHECK_MILLIS = 1_000;
 
   private final ReplicaContext context;
+  private final ElectionTimeoutFile timeoutFile;
   private final StateParts applied;
   private final NodeParts raft;
   private final WritePath writes;
@@ -63,12 +66,13 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   private final NodeProgress progress;
   private final EngineHealth health;
   private final LogCompactor logCompactor;
-  private final PeriodicCheck logCheck;
+  private final PeriodicCheck fileCheck;
   private final LeaseStateMachineAdapter stateMachine;
   private final JraftState state;
   private final JraftMaintenance maintenance;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile BooleanSupplier hasWaiters = () -> true;
+  private volatile IntSupplier leaderElectionMillis = () -> 0;
 
   /**
    * Opens the state in the data directory. {@link #start} must follow before the replica
@@ -77,8 +81,11 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   public JraftReplica(ReplicaContext context, MemberIdentity member) {
     this.context = context;
     // First, so that the time without votes after a start passes while the state loads.
+    timeoutFile =
+        new ElectionTimeoutFile(
+            context.directory().root(), context.electionMillis(), context.clock());
     LeaderStickiness stickiness =
-        new LeaderStickiness(context.clock(), VoteWindow.longest(context.electionNanos()));
+        new LeaderStickiness(context.clock(), VoteWindow.longest(timeoutFile.startNanos()));
     applied = new StateParts(context, member);
     raft = new NodeParts(context, applied, stickiness);
     writes = new WritePath(context, applied, raft);
@@ -98,7 +105,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
             context.electionMillis(),
             context.workers());
     logCompactor = new LogCompactor(context, applied, raft, writes);
-    logCheck = new PeriodicCheck(context.workers(), () -> true, this::checkLog);
+    fileCheck = new PeriodicCheck(context.workers(), () -> true, this::checkFiles);
     stateMachine =
         new LeaseStateMachineAdapter(
             context.clock(),
@@ -159,6 +166,8 @@ public final class JraftReplica implements Replica, ReplicatedLog {
       Pulse pulse)
       throws RaftStartException {
     new LostDataCheck(context, raft.self, applied.local.applied()).run(initialMembers);
+    leaderElectionMillis = links::leaderElectionMillis;
+    timeoutFile.update(0);
     links.registerProcessor(new ReadIndexProcessor(leader.readBarrier, writes.commitNotices));
     Node started =
         raft.node.start(
@@ -180,13 +189,14 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     leader.versionRaiser.start(pulse);
     logCompactor.start(pulse);
     health.start(pulse, links);
-    logCheck.start(pulse, LOG_CHECK_MILLIS);
+    fileCheck.start(pulse, FILE_CHECK_MILLIS);
   }
 
-  private void checkLog() {
+  private void checkFiles() {
     try {
       raft.node.replaceLostWal();
       raft.missingEntries.check();
+      timeoutFile.update(leaderElectionMillis.getAsInt());
     } catch (RuntimeException e) {
       if (!closed.get()) {
         context.fatal().fail(FatalError.of("the Raft log failed", e));
@@ -342,7 +352,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     leader.membership.stop();
     leader.versionRaiser.stop();
     logCompactor.stop();
-    logCheck.stop();
+    fileCheck.stop();
     health.stop();
     raft.node.stop();
     leader.lessors.end("this member is stopping");

@@ -8,6 +8,8 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
+import io.leasehold.raft.jraft.JraftReplica;
+import io.leasehold.raft.leaderlease.LeaderStickiness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +62,25 @@ class RestartTest {
       Files.write(file, sound);
       cluster.start("n1");
       cluster.assertGrants(2);
+    }
+  }
+
+  @Test
+  void aMemberWithALoweredElectionTimeoutRefusesVotesAsLongAsBefore() throws IOException {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.assertGrants(1);
+      cluster.awaitMembersOnRecord("n1");
+      cluster.stopAll();
+      Path file = cluster.dataDirectory("n1").resolve("election-timeout");
+      assertThat(file).hasContent(String.valueOf(LocalCluster.ELECTION_TIMEOUT_MILLIS));
+      Files.writeString(file, "50000\n");
+
+      cluster.start("n1");
+      LeaderStickiness stickiness = ((JraftReplica) cluster.replica("n1")).stickiness();
+      cluster.skipTime("n1", Duration.ofSeconds(1));
+      assertThat(stickiness.mayGrantPreVote()).isFalse();
+      cluster.skipTime("n1", Duration.ofSeconds(40));
+      assertThat(stickiness.mayGrantPreVote()).isTrue();
     }
   }
 

@@ -69,7 +69,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
           ErrorResponse.getDefaultInstance(), RaftError.EBUSY, "the disk hangs");
 
   /** A member that led a term. */
-  private record Leader(String name, long term) {}
+  private record Leader(String name, long term, int electionMillis) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftLinkService.class);
 
@@ -88,7 +88,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   private final AtomicLong announcedCommitIndex = new AtomicLong();
 
   /** The leader that last sent a message. */
-  private volatile Leader leader = new Leader("", 0);
+  private volatile Leader leader = new Leader("", 0, 0);
 
   private final InboundLinks open;
 
@@ -128,6 +128,11 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   /** Returns the highest commit index that a leader has sent, which this log may not reach. */
   public long announcedCommitIndex() {
     return announcedCommitIndex.get();
+  }
+
+  /** Returns the election timeout of the leader that last sent a message; 0 if none has. */
+  public int leaderElectionMillis() {
+    return leader.electionMillis();
   }
 
   /** Reports in each response whether this member lacks disk space. */
@@ -206,7 +211,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     private final ServerCallStreamObserver<RaftFrame> answers;
     private final InboundLinks.Link link;
     private final String caller;
-    private final long callerElectionNanos;
+    private final int callerElectionMillis;
 
     private boolean done;
     private boolean isClosed;
@@ -215,7 +220,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       this.answers = answers;
       this.link = new InboundLinks.Link(introduced, guard.raftAddressOf(introduced));
       this.caller = introduced.name();
-      this.callerElectionNanos = introduced.electionTimeoutMillis() * 1_000_000L;
+      this.callerElectionMillis = introduced.electionTimeoutMillis();
       answers.setOnCancelHandler(this::ended);
     }
 
@@ -413,11 +418,13 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
   private void leaderContacted(long term, long windowMicros, Inbound from) {
     if (term > leader.term()) {
-      leader = new Leader(from.caller, term);
+      leader = new Leader(from.caller, term, from.callerElectionMillis);
     }
     stickiness.leaderContacted(
         term,
-        windowMicros > 0 ? windowMicros * 1000 : VoteWindow.longest(from.callerElectionNanos));
+        windowMicros > 0
+            ? windowMicros * 1000
+            : VoteWindow.longest(from.callerElectionMillis * 1_000_000L));
   }
 
   @SuppressWarnings("unchecked") // a processor is registered under the class of its requests
