@@ -4,6 +4,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.TtlBounds;
 import io.leasehold.core.lessor.ExpiryMargins;
 import io.leasehold.raft.EngineSettings;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.config.AddressReader.Addresses;
 import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Path;
@@ -230,7 +231,17 @@ final class ConfigurationReader {
   private int requestBytes() {
     Option option = Option.MAX_REQUEST_BYTES;
     long bytes = values.bytes(option, 0, Long.MAX_VALUE);
-    return (int) values.limited(option, bytes, REQUEST_BYTES_MIN, REQUEST_BYTES_MAX);
+    long wanted = values.limited(option, bytes, REQUEST_BYTES_MIN, REQUEST_BYTES_MAX);
+    long fitting = MemoryPlan.CURRENT.requestBytes();
+    if (wanted > fitting && bytes > Long.parseLong(option.defaultValue())) {
+      report.warn(
+          settings
+              .given(option)
+              .complaint(
+                  "too large for this heap", "using " + fitting + " until the heap is raised"));
+      return (int) fitting;
+    }
+    return (int) wanted;
   }
 
   private long quotaBytes() {

@@ -167,6 +167,15 @@ final class MainTest {
   }
 
   @Test
+  void requestsAreLimitedToWhatTheHeapCanTake() throws Exception {
+    String data = "--data-dir=" + directory.resolve("data");
+    assertThat(run("--check-config", data, "--max-request-bytes=7MiB").waitFor()).isZero();
+    assertThat(errors()).doesNotContain("heap");
+    assertThat(run("--check-config", data, "--max-request-bytes=9MiB").waitFor()).isZero();
+    assertThat(errors()).containsPattern("9MiB: too large for this heap; using 8\\d{6} ");
+  }
+
+  @Test
   void settingsAreCheckedWithoutStarting() throws Exception {
     Path data = directory.resolve("data");
     assertThat(
