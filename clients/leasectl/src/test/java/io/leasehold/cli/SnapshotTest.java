@@ -174,6 +174,11 @@ final class SnapshotTest {
     assertThat(refused.err()).contains("add --allow-stale");
     assertThat(file).hasContent("good");
 
+    String withDeadMember = "--endpoints=127.0.0.1:1," + member.endpoint();
+    assertThat(
+            run("snapshot", "save", file.toString(), "--command-timeout=1s", withDeadMember).err())
+        .containsPattern("Error: .*add --allow-stale");
+
     CommandResult saved = run("snapshot", "save", file.toString(), "--allow-stale");
     assertThat(saved.err().contains("has no leader, so the backup may lack"))
         .isEqualTo(leader == 0);

@@ -220,7 +220,7 @@ final class RecoverCommand {
           }
         } catch (WireException e) {
           call.terminal().err().println(url + ": " + e.getMessage());
-          boolean hasNoLog = StartingMembers.isWaitingToBootstrap(String.valueOf(e.getMessage()));
+          boolean hasNoLog = StartingMembers.isWaitingWithoutLog(String.valueOf(e.getMessage()));
           mayRun |= !e.isUnreachable() && !hasNoLog;
         }
       }

@@ -68,6 +68,7 @@ final class SnapshotCommands {
     Iterator<Source> sources = sources(call).iterator();
     boolean allowsStale = call.flags().isSet("allow-stale");
     long deadlineNanos = call.clocks().nanoTime() + call.settings().commandTimeout().toNanos();
+    WireException first = null;
     while (true) {
       Source source = sources.next();
       if (call.settings().endpoints().size() > 1) {
@@ -87,10 +88,14 @@ final class SnapshotCommands {
         call.print("Snapshot saved at " + file + "\n");
         return;
       } catch (WireException e) {
-        if (!sources.hasNext()) {
-          throw e;
+        if (first != null || sources.hasNext()) {
+          call.note(source.endpoint() + ": " + e.getMessage());
         }
-        call.note(source.endpoint() + ": " + e.getMessage());
+        // The best source comes first, so its failure says most.
+        first = first == null ? e : first;
+        if (!sources.hasNext()) {
+          throw first;
+        }
       }
     }
   }

@@ -16,11 +16,16 @@ public final class StartingMembers {
       Pattern.compile("reset|closed|broken pipe|end.of.stream", Pattern.CASE_INSENSITIVE);
   private static final Pattern STARTING = Pattern.compile("the member (is starting\\P{Cntrl}*)");
 
+  /** What a member reports only before Raft has first run in its directory. */
+  private static final Pattern WITHOUT_LOG =
+      Pattern.compile(
+          "must be up to bootstrap the cluster|for a leader to (register it|carry out the replacement)");
+
   private StartingMembers() {}
 
   /** Returns whether an explained failure is that of an empty member that waits for its peers. */
-  public static boolean isWaitingToBootstrap(String explained) {
-    return explained.contains("must be up to bootstrap the cluster");
+  public static boolean isWaitingWithoutLog(String explained) {
+    return WITHOUT_LOG.matcher(explained).find();
   }
 
   /** Returns the text of a failure, with what the first starting member waits for. */
