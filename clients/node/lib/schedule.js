@@ -21,10 +21,10 @@ const DONE_MAX = 4096;
 /** @type {Map<string, Scheduled>} the runs whose names were computed last, by period and name, the oldest first */
 const remembered = new Map();
 
-/** @type {Map<string, Scheduled>} the runs that calls have done or skipped, by name and lock, the oldest first */
+/** @type {Map<string, Scheduled[]>} the origins of the runs that were done or skipped, by name and lock */
 const done = new Map();
 
-/** @type {import("node:async_hooks").AsyncLocalStorage<Scheduled>} the run whose name the caller has computed last */
+/** @type {import("node:async_hooks").AsyncLocalStorage<Scheduled[]>} the caller's latest run of each period */
 const computed = new asyncHooks.AsyncLocalStorage();
 
 const secondsOf = (hours = "0", minutes = "0", seconds = "0") => +hours * HOUR + +minutes * MINUTE + +seconds;
@@ -54,11 +54,11 @@ function runName(period, options = {}, ...surplus) {
   const name = isPlain && word === "day" ? format(time + zone(time)).slice(0, 10) : format(time);
   const run = { name, period: length, time, isBackfill: Boolean(options.now) && time !== timeAt(new Date()) };
   remember(remembered, `${length} ${name}`, run, REMEMBERED_MAX);
-  computed.enterWith(run);
+  computed.enterWith([...(computed.getStore() ?? []).filter((it) => it.period !== length), run]);
   return name;
 }
 
-/** @type {(runs: Map<string, Scheduled>, key: string, run: Scheduled, sizeMax: number) => void} */
+/** @type {<T>(runs: Map<string, T>, key: string, run: T, sizeMax: number) => void} */
 function remember(runs, key, run, sizeMax) {
   runs.delete(key);
   runs.set(key, run);
@@ -66,25 +66,23 @@ function remember(runs, key, run, sizeMax) {
   if (runs.size > sizeMax) runs.delete(oldest);
 }
 
-/** @param {string} name */
-const runsNamed = (name) => [...remembered.values()].filter((it) => it.name === name);
-
 /**
  * Returns the job and the time of a run, if its name is known to come from a schedule.
  * @param {string} name
  */
 function scheduleOf(name) {
   // If two schedules give one name, its job is in doubt. The longer period keeps its line for longer.
-  const [run, other] = runsNamed(name).sort((a, b) => b.period - a.period);
+  const [run, other] = [...remembered.values()].filter((it) => it.name === name).sort((a, b) => b.period - a.period);
   return run && { ...run, job: `${run.period}s${other ? "?" : ""}` };
 }
 
 /**
- * Detects two schedules that share a lock and a name. Equal strings have no identity, so it takes the caller's last
- * call of runName for the name's origin. That can be wrong, so it may refuse a skip, but never decides that work runs.
+ * Detects two schedules that share a lock and a name. Equal strings have no identity, so it takes the caller's own
+ * calls of runName for the name's origin. That can be wrong, so it may refuse a skip, but never decides that work runs.
  */
 class RunOrigin {
-  #run;
+  #runs;
+  #name;
   #lock;
   #key;
 
@@ -93,25 +91,26 @@ class RunOrigin {
    * @param {string} name
    */
   constructor(lock, name) {
-    const own = computed.getStore();
-    this.#run = own?.name === name ? own : runsNamed(name).at(-1);
+    this.#runs = (computed.getStore() ?? []).filter((it) => it.name === name);
+    this.#name = name;
     this.#lock = lock;
     this.#key = `${name}\t${lock}`;
   }
 
   noteDone() {
-    if (this.#run) remember(done, this.#key, this.#run, DONE_MAX);
+    if (this.#runs.length) remember(done, this.#key, this.#runs, DONE_MAX);
   }
 
   /** Throws if the record that would skip this run may be that of another schedule in this process. */
   requireOwnRecord() {
-    const [run, earlier] = [this.#run, done.get(this.#key)];
+    const earlier = done.get(this.#key);
+    if (!earlier || !this.#runs.length) return;
     // A job that polls computes its name again for each call.
-    if (!run || !earlier || (run !== earlier && run.period === earlier.period)) return;
-    const periods = runsNamed(run.name).map(({ period }) => `${period} s`);
-    if (periods.length < 2) return;
+    const isPolling = this.#runs.some((run) => earlier.some((it) => it !== run && it.period === run.period));
+    const periods = [...new Set([...earlier, ...this.#runs].map(({ period }) => `${period} s`))];
+    if (isPolling || periods.length < 2) return;
     throw new TypeError(
-      `run ${run.name} of lock ${this.#lock} is done, but perhaps by another job: the periods ${periods.join(" and ")} ` +
+      `run ${this.#name} of lock ${this.#lock} is done, but perhaps by another job: the periods ${periods.join(" and ")} ` +
         "both give this name. Give each schedule its own lock, or give one job its own names, as in `daily-${run}`. " +
         "If only one job uses this lock, call runName again before each runOnce",
     );

@@ -93,6 +93,23 @@ withSandbox("two schedules under their own locks may poll for one name", async (
   assert.deepEqual(ran.sort(), ["hour", "minute"]);
 });
 
+withSandbox("two schedules under their own locks may compute their names together", async ({ client }, t) => {
+  const ran = [];
+  for (const time of ["2025-01-01T03:00Z", "2025-01-01T03:00:30Z", "2025-01-01T03:01Z"]) {
+    const runs = ["hour", "minute"].map((period) => [period, nameAt(t, time, period)]);
+    for (const [lock, run] of runs) await client.withLock(lock, (hold) => hold.runOnce(run, () => ran.push(lock)));
+  }
+  assert.deepEqual(ran, ["hour", "minute", "minute"]);
+});
+
+withSandbox("a repeated call is skipped although an unrelated job has computed its name", async ({ client }, t) => {
+  await setImmediate().then(() => nameAt(t, "2026-01-01T03:00Z", "15m"));
+  const run = nameAt(t, "2026-01-01T03:00Z", "hour");
+  const hold = await client.lock("customer-7");
+  assert.equal(await hold.runOnce(run, () => {}), null);
+  assert.ok(await hold.runOnce(run, assert.fail));
+});
+
 withSandbox("only a name for the present time counts as scheduled", async ({ client }, t) => {
   const hold = await client.lock("job");
   await perform(hold, runName("hour", { now: new Date("2019-01-01T00:00Z") }));
