@@ -141,7 +141,9 @@ class SqlAlchemyStack(Stack):
         else:
             self._connection = await self._call(partial(self._session.connection, execution_options=self._options))
             _listen(ends, self._session, "before_commit", self._refuse_commit)
-            _refuse_unfenced_writes(after_end, self._session, self._connection)
+            # With two phases, the other binds commit only together with the fenced one.
+            if not self._session.twophase:
+                _refuse_unfenced_writes(after_end, self._session, self._connection)
         track_writes(self._connection.engine)
         return tx
 

@@ -203,3 +203,14 @@ def test_a_session_only_reads_through_its_other_binds(database, engine, hold, ha
         session.commit()
     other.dispose()
     assert database.balance == 2
+
+
+def test_a_session_with_two_phases_may_write_through_its_other_binds(database, engine, hold):
+    other = database.engine(future=True)
+    sessions = orm.sessionmaker(engine, binds={Account: other}, twophase=True)
+    with suppress(InterruptedError), hold.transaction(sessions) as session:
+        assert session.execute(sqlalchemy.update(Account).values(balance=100)).rowcount == 1
+        # By default, PostgreSQL cannot commit in two phases.
+        raise InterruptedError
+    other.dispose()
+    assert database.balance == 0
