@@ -1,5 +1,7 @@
 """Refuses a lock or a run inside a database transaction, because it would end before that transaction's commit."""
 
+import importlib
+import sys
 import threading
 from contextvars import ContextVar
 from typing import Literal
@@ -54,6 +56,9 @@ def _applies(claim: BaseClaim, step: Step) -> bool:
 
 
 def _refuse(claim: BaseClaim, step: Step, of_django: str | None) -> None:
+    if "sqlalchemy.orm" in sys.modules:
+        # A session begins its transaction implicitly, with any read. So it is checked only when it writes.
+        importlib.import_module("._sqlalchemy_locks", __package__)
     if any(it.encloses_caller for it in _own.get()):
         problem = _PROBLEMS[step].format(claim.subject, "the enclosing hold.transaction")
         raise RuntimeError(f"{problem}. For several locks, use client.locks. {_OPT_OUT}")
