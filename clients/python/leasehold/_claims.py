@@ -15,6 +15,7 @@ A request to stop, such as a close, also fails require(). It fails a run only if
 from __future__ import annotations
 
 import asyncio
+import itertools
 import os
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
@@ -31,6 +32,9 @@ from ._threads import Result, caller
 
 # The outermost first. A generator may end its block in another context, so a scope is closed instead of removed.
 _scopes: ContextVar[tuple[Scope, ...]] = ContextVar("leasehold.scopes", default=())
+
+# Orders claims and other events of this process.
+next_serial = itertools.count().__next__
 
 
 class Stop(NamedTuple):
@@ -61,6 +65,7 @@ class Scope:
         self.mark: int = claim.mark_of_work()
         self.listeners: set[Callable[[Stop], object]] = set()
         self.stop_at_close: Stop | None = None
+        self.on_close: Callable[[], object] = lambda: None
         self._process = os.getpid()
         self._is_closed = False
         _scopes.set((*(scope for scope in _scopes.get() if not scope._is_closed), self))
@@ -85,6 +90,7 @@ class Scope:
         self._is_closed = True
         self.listeners.clear()
         self.claim.scopes.remove(self)
+        self.on_close()
 
 
 def open_scopes() -> list[Scope]:
@@ -114,6 +120,9 @@ class BaseClaim(ABC):
         self.is_released = False
         # Whether it is a lock or a group of locks, unlike a permit, a leadership or a plain lease.
         self.is_lock = False
+        # Whether it is a read lock.
+        self.is_shared = False
+        self.serial = next_serial()
         # Whether it must outlast the caller's database transactions.
         self.guards_database = True
         # Whether it belongs to lead.

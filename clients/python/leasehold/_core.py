@@ -11,6 +11,7 @@ from typing import Generic, NoReturn, Protocol, TypeVar
 from ._attempts import SILENCE_SECONDS
 from ._claims import BaseClaim, leave_scopes, open_scopes
 from ._cluster import Cluster
+from ._enclosing import load_session_check
 from ._errors import Error
 from ._http import Json
 from ._kept_keys import KeptKeys, Registrar
@@ -288,6 +289,8 @@ class Cores:
         if is_lazy:
             # A mistake must fail the program's start, and not its first request.
             namespace_of(options)
+        # The check must know the sessions that the program uses before its first lock.
+        load_session_check()
         self._read_settings: Callable[[], Settings] = lambda: Settings(endpoints, options)
         self._settings = None if is_lazy else self._read_settings()
         self._is_async = is_async

@@ -1,12 +1,12 @@
 """Refuses a lock or a run inside a database transaction, because it would end before that transaction's commit."""
 
-import importlib
 import sys
 import threading
+from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Literal
 
-from ._claims import BaseClaim
+from ._claims import BaseClaim, Scope
 from ._django import open_transaction, open_transaction_of_task
 from ._threads import caller
 
@@ -51,14 +51,26 @@ async def refuse_in_transaction_async(claim: BaseClaim, step: Step) -> None:
         _refuse(claim, step, await open_transaction_of_task())
 
 
+def load_session_check() -> Callable[[Scope], None] | None:
+    """Return what checks SQLAlchemy's sessions within a block, if the program has imported its ORM of 1.4 or later."""
+    if not hasattr(sys.modules.get("sqlalchemy.orm"), "ORMExecuteState"):
+        return None
+    from ._sqlalchemy_locks import watch
+
+    return watch
+
+
+def check_sessions_within(block: Scope) -> None:
+    claim = block.claim
+    if _applies(claim, "lock") and not claim.is_shared and (watch := load_session_check()):
+        watch(block)
+
+
 def _applies(claim: BaseClaim, step: Step) -> bool:
     return claim.guards_database and (step == "run" or claim.is_lock)
 
 
 def _refuse(claim: BaseClaim, step: Step, of_django: str | None) -> None:
-    if "sqlalchemy.orm" in sys.modules:
-        # A session begins its transaction implicitly, with any read. So it is checked only when it writes.
-        importlib.import_module("._sqlalchemy_locks", __package__)
     if any(it.encloses_caller for it in _own.get()):
         problem = _PROBLEMS[step].format(claim.subject, "the enclosing hold.transaction")
         raise RuntimeError(f"{problem}. For several locks, use client.locks. {_OPT_OUT}")

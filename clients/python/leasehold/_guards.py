@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from ._claims import BaseClaim, Scope
 from ._core import END_SECONDS, Core
-from ._enclosing import refuse_in_transaction
+from ._enclosing import check_sessions_within, refuse_in_transaction
 from ._errors import LockLost
 from ._guarded_writes import WritingClaim
 from ._leases import State
@@ -52,6 +52,7 @@ class Guard:
             loss = claim.report()
             self._end_work(scope)
             raise loss
+        check_sessions_within(scope)
 
     def _ending_scope(self) -> Scope:
         # A generator's block may be ended by another thread or task, or by the collector.

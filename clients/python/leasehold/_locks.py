@@ -272,6 +272,7 @@ class Claim(WritingClaim):
         self.locks = locks
         self.name = name
         self.is_lock = mode not in ("PERMIT", "CANDIDATE")
+        self.is_shared = mode == "READ"
         self.runs: dict[str, object] = {}
         # The callers of the open fenced transactions, with the IDs of their pools and of their fences' tables.
         self.transactions: set[tuple[object, int | str]] = set()

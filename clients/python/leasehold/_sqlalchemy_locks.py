@@ -1,98 +1,116 @@
 """Refuses the changes of a SQLAlchemy session that the lock around them does not protect.
 
-Its import adds listeners to all sessions. The first lock of a program that has imported SQLAlchemy's ORM imports it.
+Any read begins a session's transaction, so a lock inside a transaction cannot be refused. Instead, the import of this
+module adds listeners to all sessions, which check their flushes and commits. They run in the session's thread or task.
 """
 
-from typing import Any, NamedTuple
-from weakref import WeakKeyDictionary
+from contextvars import ContextVar
+from typing import Any
+from weakref import WeakKeyDictionary, WeakSet
 
 from sqlalchemy import event, inspect
+from sqlalchemy.ext.mutable import Mutable
 from sqlalchemy.orm import Mapper, Session
 from sqlalchemy.sql import ClauseElement
 
-from ._claims import BaseClaim, open_scopes
+from ._claims import BaseClaim, Scope, next_serial, open_scopes
+from ._threads import caller
 
-# The keys in a session's info. Both last until the end of its transaction.
-_TRANSACTION = "leasehold.transaction"
-_LOCKS_OF_FLUSH = "leasehold.flushed"
+_OPT_OUT = "If the lock guards something other than this database, take it with guards_database=False"
 
-_ADVICE = (
-    "Use hold.transaction(session), or read, change and commit under the lock. "
-    "If the lock guards something other than this database, take it with guards_database=False"
-)
+# The sessions that a thread or task has used. Its children inherit the context, so the owner is noted too.
+_sessions: ContextVar[tuple[object, WeakSet[Any]] | None] = ContextVar("leasehold.sessions", default=None)
 
+# For each block of a lock, the states of the entities whose changes were pending when it began.
+_earlier_changes: WeakKeyDictionary[Scope, set[Any]] = WeakKeyDictionary()
 
-class _Read(NamedTuple):
-    locks: list[BaseClaim]
-    transaction: object
+# For each open transaction, the locks under which it has made changes.
+_changed_under: WeakKeyDictionary[Any, set[BaseClaim]] = WeakKeyDictionary()
 
 
-# The last load under a lock, by the entity's state.
-_reads: WeakKeyDictionary[Any, _Read] = WeakKeyDictionary()
+def watch(block: Scope) -> None:
+    """Check the caller's sessions within the block of a lock that has just begun."""
+    earlier = _earlier_changes[block] = {state for session in _own_sessions() for state in _changes(session)}
+    claim = block.claim
+
+    def note_pending_changes() -> None:
+        for session in _own_sessions():
+            _note_changes(session, claim, earlier)
+
+    block.on_close = note_pending_changes
 
 
-def _held_locks() -> list[BaseClaim]:
-    return [scope.claim for scope in open_scopes() if scope.claim.is_lock and scope.claim.guards_database]
+def _own_sessions() -> WeakSet[Any]:
+    own = _sessions.get()
+    if own is None or own[0] != caller():
+        _sessions.set(own := (caller(), WeakSet()))
+    return own[1]
 
 
-def _note_read(session: Any, entity: object) -> None:
-    if session is not None and (locks := _held_locks()):
-        _reads[inspect(entity)] = _Read(locks, session.info.setdefault(_TRANSACTION, object()))
-    elif _reads:
-        _reads.pop(inspect(entity), None)
+def _changes(session: Any) -> set[Any]:
+    return set(map(inspect, [*session.new, *session.deleted, *filter(session.is_modified, session.dirty)]))
 
 
-def _note_refresh(entity: Any, *_: object) -> None:
-    _note_read(inspect(entity).session, entity)
+def _note_changes(session: Any, claim: BaseClaim, earlier: set[Any]) -> None:
+    if _changes(session) - earlier and (transaction := session.get_transaction()):
+        _changed_under.setdefault(transaction, set()).add(claim)
 
 
-def _replaces_loaded_value(state: Any) -> bool:
-    """Return whether an update may rest on what was loaded. The database checks a version, and computes expressions."""
-    histories = (state.attrs[column.key].history for column in state.mapper.column_attrs)
-    return state.mapper.version_id_col is None and any(
-        it.added and it.deleted and not isinstance(it.added[0], ClauseElement) for it in histories
-    )
+def _note_load(state: Any, _context: object = None) -> None:
+    # This runs for each row of each query. An attribute costs less than a weak dictionary, and is not pickled.
+    state.leasehold_loads = {None: next_serial()}
 
 
-def _require_unreleased(locks: list[BaseClaim]) -> None:
-    if all(lock.is_released for lock in locks):
-        raise RuntimeError(
-            f"{locks[0].subject} was released before the session's commit, so its next holder may have read the old "
-            f"rows. {_ADVICE}"
-        )
+def _note_refresh(state: Any, context: object, keys: set[str] | None) -> None:
+    if keys is None:
+        _note_load(state)
+    elif context is not None:
+        # Without a context, a bulk update has computed these values from the old ones.
+        vars(state).setdefault("leasehold_loads", {}).update(dict.fromkeys(keys, next_serial()))
+
+
+def _replaces_value_from_before(state: Any, lock: BaseClaim) -> bool:
+    """Return whether an update may rest on an old value. The database itself computes an expression."""
+    loads = vars(state).get("leasehold_loads", {})
+    for column in state.mapper.column_attrs:
+        added, _, deleted = state.attrs[column.key].history
+        is_replaced = added and (deleted or isinstance(added[0], Mutable)) and not isinstance(added[0], ClauseElement)
+        if is_replaced and loads.get(column.key, loads.get(None, -1)) < lock.serial:
+            return True
+    return False
 
 
 def _check_flush(session: Any, *_: object) -> None:
-    locks = _held_locks()
-    if not locks and _TRANSACTION not in session.info:
+    blocks = [scope for scope in open_scopes() if scope in _earlier_changes]
+    if not blocks:
         return
-    for state in filter(_replaces_loaded_value, map(inspect, session.dirty)):
-        read = _reads.get(state)
-        if locks and not (read and any(lock in locks for lock in read.locks)):
+    # An inner lock often guards other rows than the outer one, so a read under any of them counts.
+    lock, earlier = blocks[0].claim, _earlier_changes[blocks[0]]
+    # Other transactions cannot see a new row. SQLAlchemy has no public view of those rows.
+    inserted = transaction._new if (transaction := session.get_transaction()) else ()
+    for state in set(map(inspect, session.dirty)) - earlier:
+        is_safe = state.mapper.version_id_col is not None or state in inserted
+        if not is_safe and _replaces_value_from_before(state, lock):
             raise RuntimeError(
-                f"this {state.class_.__name__} was read before {locks[0].subject} was taken, so its update could undo "
-                f"another holder's. Call session.refresh on it before you change it. {_ADVICE}"
+                f"this {state.class_.__name__} was read before {lock.subject} was taken, so its update could undo "
+                f"another holder's. Call session.refresh on it under the lock, before you change it. {_OPT_OUT}"
             )
-        if read and read.transaction is session.info.get(_TRANSACTION):
-            _require_unreleased(read.locks)
-    if locks:
-        session.info.setdefault(_LOCKS_OF_FLUSH, locks)
+    _note_changes(session, blocks[-1].claim, _earlier_changes[blocks[-1]])
 
 
 def _check_commit(session: Any) -> None:
-    if locks := session.info.get(_LOCKS_OF_FLUSH):
-        _require_unreleased(locks)
+    for lock in _changed_under.get(session.get_transaction(), ()):
+        if lock.is_released:
+            raise RuntimeError(
+                f"{lock.subject} was released before the commit of the changes under it, so its next holder may have "
+                f"read the old rows. Commit inside the lock, or use hold.transaction. {_OPT_OUT}"
+            )
 
 
-def _forget_transaction(session: Any, transaction: Any) -> None:
-    if transaction.parent is None:
-        session.info.pop(_TRANSACTION, None)
-        session.info.pop(_LOCKS_OF_FLUSH, None)
-
-
-event.listen(Session, "loaded_as_persistent", _note_read)
-event.listen(Session, "pending_to_persistent", _note_read)
-event.listen(Mapper, "refresh", _note_refresh)
+event.listen(Mapper, "load", _note_load, raw=True)
+event.listen(Mapper, "refresh", _note_refresh, raw=True)
+event.listen(Session, "pending_to_persistent", lambda _session, entity: _note_load(inspect(entity)))
+event.listen(Session, "do_orm_execute", lambda execution: _own_sessions().add(execution.session))
+event.listen(Session, "after_attach", lambda session, _entity: _own_sessions().add(session))
 event.listen(Session, "before_flush", _check_flush)
 event.listen(Session, "before_commit", _check_commit)
-event.listen(Session, "after_transaction_end", _forget_transaction)

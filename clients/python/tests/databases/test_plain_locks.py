@@ -1,9 +1,10 @@
 """Tests SQLAlchemy sessions under a lock without hold.transaction."""
 
 import asyncio
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from models import Account
+from models import Account, Order, Shop
 from sqlalchemy import orm, select
 from sqlalchemy.ext.asyncio import AsyncSession
 
@@ -18,17 +19,42 @@ def session(database):
     engine.dispose()
 
 
-@pytest.mark.parametrize("queries_again", [False, True])
-def test_a_change_of_what_was_read_before_the_lock_is_refused(database, session, client, queries_again):
+@pytest.fixture
+def order(session):
+    Shop.metadata.create_all(session.bind)
+    session.add(Order(id=1))
+    session.commit()
+    yield session.get(Order, 1, options=[orm.undefer(Order.notes)], populate_existing=True)
+    session.close()
+    Shop.metadata.drop_all(session.bind)
+
+
+def test_a_change_of_what_was_read_before_the_lock_is_refused(database, session, client):
     account = session.get(Account, 1)
     with client.lock("account"):
-        if queries_again:
-            # A query does not overwrite what the session has loaded.
-            session.execute(select(Account)).all()
         account.balance += 1
         with pytest.raises(RuntimeError, match="this Account was read before lock account"):
             session.commit()
     assert database.balance == 0
+
+
+def test_only_a_refresh_of_the_changed_column_counts(session, order, client):
+    with client.lock("order"):
+        # A query does not overwrite what the session has loaded.
+        session.execute(select(Order).options(orm.selectinload(Order.items))).all()
+        session.refresh(order, ["notes"])
+        order.notes.append("fresh")
+        session.flush()
+        order.billed += 1
+        with pytest.raises(RuntimeError, match="read before"):
+            session.flush()
+
+
+def test_a_change_within_a_mutable_value_is_checked(session, order, client):
+    with client.lock("order"):
+        order.notes.append("stale")
+        with pytest.raises(RuntimeError, match="read before"):
+            session.commit()
 
 
 def test_a_read_under_an_earlier_hold_does_not_count(database, session, client):
@@ -43,13 +69,41 @@ def test_a_read_under_an_earlier_hold_does_not_count(database, session, client):
     assert database.balance == 0
 
 
-@pytest.mark.parametrize("flushes", [False, True])
-def test_a_commit_after_the_release_is_refused(database, session, client, flushes):
-    with pytest.raises(RuntimeError, match="lock account was released before"), session.begin(), client.lock("account"):
-        session.get(Account, 1).balance += 1
-        if flushes:
-            session.flush()
+@pytest.mark.parametrize("change", ["update", "flush", "add", "delete"])
+def test_a_commit_after_the_release_is_refused(database, session, client, change):
+    account = session.get(Account, 1)
+    with client.lock("job"):
+        with client.lock("account"):
+            if change == "add":
+                session.add(Account(id=2))
+            elif change == "delete":
+                session.delete(account)
+            else:
+                session.refresh(account)
+                account.balance += 1
+            if change == "flush":
+                session.flush()
+        with pytest.raises(RuntimeError, match="lock account was released before"):
+            session.commit()
+    session.rollback()
+    session.commit()
     assert database.balance == 0
+
+
+def test_a_lock_is_not_blamed_for_changes_before_or_after_it(database, session, client):
+    session.add(Account(id=2))
+    with client.lock("account"):
+        account = session.get(Account, 1)
+    account.balance += 1
+    session.commit()
+    session.add(new := Account(id=3, balance=0))
+    session.flush()
+    with client.lock("account"), ThreadPoolExecutor(1) as worker:
+        worker.submit(session.refresh, account).result()
+        account.balance += 1
+        new.balance += 1
+        session.commit()
+    assert database.balance == 2
 
 
 def test_changes_that_cannot_lose_an_update_are_stored(database, session, client):
@@ -67,7 +121,7 @@ def test_changes_that_cannot_lose_an_update_are_stored(database, session, client
         account.balance = Account.balance + 1
         session.commit()
     assert account.balance == 3
-    for hold in (lambda: client.lock("file", guards_database=False), lambda: client.semaphore("workers", 2)):
+    for hold in (lambda: client.lock("file", guards_database=False), lambda: client.read_lock("catalogue")):
         with hold():
             account.balance += 1
             session.flush()
