@@ -64,7 +64,7 @@ final class ExpiryStorm implements Workload {
         && client.context().clock().nowNanos() - startNanos < grantNanosMax) {
       Long lease = client.grant(ttlSeconds);
       if (lease != null) {
-        client.put("storm/" + lease, lease);
+        client.putKeyOf("storm/", lease);
         leases.add(lease);
       }
       client.sleep(lease == null ? REFUSED_REST_MILLIS : 0);
@@ -88,7 +88,7 @@ final class ExpiryStorm implements Workload {
       if (lease != null) {
         Duration interval = Duration.ofMillis(STEADY_TTL_SECONDS * 300L);
         keeper.keep(lease, STEADY_TTL_SECONDS, interval, interval);
-        client.put("steady/" + lease, lease);
+        client.putKeyOf("steady/", lease);
         steady.add(lease);
       }
     }

@@ -24,7 +24,7 @@ public final class LastingLeases {
             if (lease != null) {
               granted.incrementAndGet();
               context.lasts(lease);
-              client.put("lasting/" + lease, lease);
+              client.putKeyOf("lasting/", lease);
             }
           }
           client.sleepAbout(REST_MILLIS);

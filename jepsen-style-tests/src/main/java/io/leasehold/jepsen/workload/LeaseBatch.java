@@ -40,7 +40,7 @@ final class LeaseBatch implements Workload {
       Long lease = client.grant(PATIENT_TTL_SECONDS);
       if (lease != null) {
         keeper.keep(lease, PATIENT_TTL_SECONDS, PATIENT_INTERVAL, Duration.ZERO);
-        client.put("patient/" + lease, lease);
+        client.putKeyOf("patient/", lease);
       }
     }
     client.sleepAbout(REST_MILLIS);

@@ -33,7 +33,7 @@ final class LeasePatient implements Workload {
       client.sleep(REST_MILLIS);
       return;
     }
-    client.put("patient/" + lease, lease);
+    client.putKeyOf("patient/", lease);
     for (int renewals = client.between(1, RENEWALS_MAX); renewals > 0; renewals--) {
       client.sleepAbout(REST_MILLIS);
       Op op = client.call(new Request.Renew(lease), PATIENCE);

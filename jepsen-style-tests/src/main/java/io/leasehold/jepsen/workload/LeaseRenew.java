@@ -85,7 +85,7 @@ final class LeaseRenew implements Workload {
         // So seldom that one failure is enough to lose it.
         keep(lease, ttlSeconds, ttlSeconds / 1.2, client.random());
       }
-      client.put("lease/" + lease, lease);
+      client.putKeyOf("lease/", lease);
       held.add(
           new Held(lease, nowNanos + Duration.ofMillis(client.between(3000, 25_000)).toNanos()));
     }

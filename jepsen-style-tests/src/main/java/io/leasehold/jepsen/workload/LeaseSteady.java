@@ -65,7 +65,7 @@ final class LeaseSteady implements Workload {
             ttlSeconds,
             Duration.ofMillis(intervalMillis),
             Duration.ofMillis(client.random().nextLong(intervalMillis)));
-        client.put("steady/" + lease, lease);
+        client.putKeyOf("steady/", lease);
       }
       client.sleepAbout(REST_MILLIS);
     }

@@ -39,7 +39,7 @@ final class RestartAll implements Workload {
           Duration interval = Duration.ofMillis(ttlSeconds * 300L);
           keeper.keep(lease, ttlSeconds, interval, interval);
         }
-        client.put("leased/" + lease, lease);
+        client.putKeyOf("leased/", lease);
       }
     } else {
       client.call(client.context().listOfLeases());

@@ -30,7 +30,7 @@ final class UnrenewedLeases implements Workload {
           if (aliveCount.get() < LEASES_AT_A_TIME) {
             Long lease = client.grant(TTL_SECONDS[client.random().nextInt(TTL_SECONDS.length)]);
             if (lease != null) {
-              client.put("idle/" + lease, lease);
+              client.putKeyOf("idle/", lease);
               alive.add(lease);
               aliveCount.incrementAndGet();
             }

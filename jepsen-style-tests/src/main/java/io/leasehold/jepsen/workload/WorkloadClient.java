@@ -51,6 +51,14 @@ final class WorkloadClient {
     return call(newPut(key, leaseId));
   }
 
+  /**
+   * Puts a key that is named after its lease. A name that ended with the ID would be a lock's, and
+   * would give the lease an expiry margin.
+   */
+  void putKeyOf(String prefix, long leaseId) {
+    put(prefix + leaseId + "/key", leaseId);
+  }
+
   /** Returns the request of {@link #put}, without sending it. */
   Request.Put newPut(String key, long leaseId) {
     return new Request.Put(key, context.value(), leaseId, false);
