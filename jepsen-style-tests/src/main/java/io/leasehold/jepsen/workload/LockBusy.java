@@ -57,7 +57,7 @@ final class LockBusy implements Workload {
     WorkloadContext context = client.context();
     long fromNanos = context.clock().nowNanos();
     long heldNanos = -1;
-    try (shared) {
+    try {
       for (int left = 1 + client.random().nextInt(STEPS_HELD_MAX); left > 0; left--) {
         // The time is read first: the lock was held at that time or later.
         long now = context.clock().nowNanos();
@@ -68,6 +68,8 @@ final class LockBusy implements Workload {
         takeOwnLock(client, java, name);
       }
     } finally {
+      // A fault may have ended the hold, for which close() would throw.
+      shared.release();
       if (heldNanos >= 0) {
         context.record(new Held(SHARED, name, shared.fencingToken(), fromNanos, heldNanos));
         context.record(new Counter("shared locks", "", 1));
