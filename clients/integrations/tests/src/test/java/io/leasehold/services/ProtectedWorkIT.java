@@ -127,6 +127,24 @@ final class ProtectedWorkIT {
     public void run() {}
   }
 
+  /** Would run on each instance, and does not say whether it should. */
+  public static class Undecided {
+    @Scheduled(cron = "0 0 0 29 2 *")
+    @Locked("undecided")
+    public void run() {}
+  }
+
+  /** Runs on each instance on purpose. */
+  public static class Repeated {
+    @Scheduled(cron = "0 0 0 29 2 *")
+    @Locked(value = "repeated", everyInstance = true)
+    public void run() {}
+
+    @Scheduled(cron = "${no.cron:-}")
+    @Locked("disabled")
+    public void disabled() {}
+  }
+
   /** Inherits jobs, and names one of them. */
   public static class Heir extends Work {
     @Override
@@ -201,6 +219,14 @@ final class ProtectedWorkIT {
   void lockingNeedsNeitherJdbcNorTransactions() throws Exception {
     WithoutLibraries.run("spring-(orm|jdbc)", "Veto", cluster.connectString());
     WithoutLibraries.run("spring-(orm|jdbc|tx)|react|rxjava", "Method", cluster.connectString());
+  }
+
+  @Test
+  void aCronJobSaysWhetherEachInstanceRunsIt() {
+    application
+        .withBean(Undecided.class)
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("once = true"));
+    application.withBean(Repeated.class).run(context -> assertThat(context).hasNotFailed());
   }
 
   @Test

@@ -78,6 +78,12 @@ public @interface Locked {
   boolean once() default false;
 
   /**
+   * Returns whether each instance may run the method for the same fire time of its {@code
+   * Scheduled} cron, one after the other. A method with a cron needs either this or {@link #once}.
+   */
+  boolean everyInstance() default false;
+
+  /**
    * Returns the name under which {@link #once} records the method's runs; empty for the declaring
    * class and the method, such as {@code Billing.payOut}.
    */

@@ -55,12 +55,13 @@ final class LockedMethod {
         Stream.of(locked.value())
             .map(name -> new LockName(placeholders.apply(name), method))
             .toList();
-    this.isScheduled =
-        !AnnotatedElementUtils.getMergedRepeatableAnnotations(
-                method, Scheduled.class, Schedules.class)
-            .isEmpty();
+    Set<Scheduled> schedules =
+        AnnotatedElementUtils.getMergedRepeatableAnnotations(
+            method, Scheduled.class, Schedules.class);
+    this.isScheduled = !schedules.isEmpty();
     checkMethod();
     checkAttributes();
+    checkRepetition(schedules);
   }
 
   private void checkMethod() {
@@ -126,6 +127,21 @@ final class LockedMethod {
       require(isOnce(), "once = true for job");
       NamedRun.checkName(LONGEST_FIRE_TIME + " " + job());
     }
+  }
+
+  /** Refuses a cron job that does not say whether all instances are to run it. */
+  private void checkRepetition(Set<Scheduled> schedules) {
+    boolean hasCron =
+        schedules.stream()
+            .map(schedule -> placeholders.apply(schedule.cron()))
+            .anyMatch(cron -> !cron.isBlank() && !cron.equals(Scheduled.CRON_DISABLED));
+    require(
+        !hasCron || isOnce() || locked.everyInstance(),
+        "once = true for a cron schedule, since a lock alone lets each instance run the job in turn."
+            + " If that is intended, set everyInstance = true");
+    require(
+        !locked.everyInstance() || (isScheduled && !isOnce()),
+        "a @Scheduled method without once for everyInstance");
   }
 
   private void require(boolean isMet, String need) {
