@@ -180,7 +180,8 @@ public final class Leadership implements AutoCloseable {
   private void warnUnless(boolean hasWorkEnded) {
     if (!hasWorkEnded) {
       LOG.warn(
-          "the work of leader {} was told to stop, but still runs; this candidate resigns only when it has ended",
+          "the work of leader {} was told to stop, but still runs; it may have swallowed its InterruptedException."
+              + " It blocks the other candidates until it ends, or runs beside another leader if its lease is lost",
           name);
     }
   }

@@ -164,7 +164,7 @@ public final class Session implements AutoCloseable {
 
   private void begin(GrantedLease granted) {
     if (keep(granted)) {
-      LOG.info("a session that had no lease has {}", Long.toHexString(granted.id()));
+      LOG.debug("the session has the lease {}", Long.toHexString(granted.id()));
       heard(new LeaseEvent.Granted(granted.id()));
       leaseChanged();
     } else {
