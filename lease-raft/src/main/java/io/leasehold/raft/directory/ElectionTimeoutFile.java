@@ -4,6 +4,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -39,8 +40,11 @@ public final class ElectionTimeoutFile {
   private static int read(Path path) {
     try {
       return Integer.parseInt(Files.readString(path).strip());
-    } catch (IOException | NumberFormatException e) {
+    } catch (NoSuchFileException e) {
       return 0; // a new directory has no such file, nor has one of release 0.6
+    } catch (IOException | NumberFormatException e) {
+      LOG.warn("{}: cannot be read, and will be replaced: {}", path, Exceptions.message(e));
+      return 0;
     }
   }
 

@@ -232,8 +232,9 @@ final class ConfigurationReader {
     Option option = Option.MAX_REQUEST_BYTES;
     long bytes = values.bytes(option, 0, Long.MAX_VALUE);
     long wanted = values.limited(option, bytes, REQUEST_BYTES_MIN, REQUEST_BYTES_MAX);
-    long fitting = MemoryPlan.CURRENT.requestBytes();
-    if (wanted > fitting && bytes > Long.parseLong(option.defaultValue())) {
+    long fitting =
+        Math.max(MemoryPlan.CURRENT.requestBytes(), Long.parseLong(option.defaultValue()));
+    if (wanted > fitting) {
       report.warn(
           settings
               .given(option)
