@@ -93,6 +93,16 @@ final class LeaseLives {
       }
       readAnswerAboutLease(op, life(about.leaseId()));
     }
+    // A waiter of etcd's recipe that never gets its lock has sent only such a put.
+    Writes.forEachPart(
+        op.request(),
+        part -> {
+          if (part instanceof Request.Put put
+              && put.leaseId() != 0
+              && put.key().endsWith("/" + Long.toHexString(put.leaseId()))) {
+            life(put.leaseId()).lockTried(op);
+          }
+        });
     if (op.isOk()) {
       Writes.forEachDone(op, (request, answer) -> readKeys(op, request, answer));
     } else if (op.isLeaseNotFound()) {

@@ -16,7 +16,9 @@ final class LockFenced implements Workload {
   private static final int MIXING_CLIENTS = 4;
   private static final String MIXED = "lock/mixed";
   private static final int LOCKS = 3;
-  private static final long STOP_MILLIS = 5500;
+
+  /** Outlasts a lock's TTL, also with the margin for etcd's clients. */
+  private static final long STOP_MILLIS = 7500;
 
   @Override
   public void begin(WorkloadContext context) {

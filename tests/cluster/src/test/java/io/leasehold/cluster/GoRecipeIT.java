@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Go guide's program, and the faults of etcd's own recipes that the guide describes. */
+/** Tests the Go guide's program, and the faults of etcd's own recipes that the manual describes. */
 @Tag("long")
 @Timeout(180)
 final class GoRecipeIT {
@@ -100,7 +100,8 @@ final class GoRecipeIT {
 
   @Test
   void etcdsMutexStillWorksWhenItsJavaSuccessorStarts() throws Exception {
-    link.answerDelay = Duration.ofSeconds(2);
+    // The expiry margin covers a delay of up to 2 seconds.
+    link.answerDelay = Duration.ofMillis(3500);
     ChildProcess holder = start(etcdRecipes, "mutex");
     holder.awaitOutput("working with");
 

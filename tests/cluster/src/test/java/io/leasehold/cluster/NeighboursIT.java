@@ -194,6 +194,7 @@ final class NeighboursIT {
     List<MemberProcess> members = List.of(member(cluster, 1), member(cluster, 2));
     for (int i = 0; i < members.size(); i++) {
       members.get(i).set("--initial-cluster", list);
+      members.get(i).set("--bootstrap-with-majority", "true");
       startAt(members.get(i), base + i + 1);
     }
     assertServe(members);
