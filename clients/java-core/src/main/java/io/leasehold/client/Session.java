@@ -164,7 +164,7 @@ public final class Session implements AutoCloseable {
 
   private void begin(GrantedLease granted) {
     if (keep(granted)) {
-      LOG.debug("the session has the lease {}", Long.toHexString(granted.id()));
+      LOG.info("a lease was granted; the session now has {}", Long.toHexString(granted.id()));
       heard(new LeaseEvent.Granted(granted.id()));
       leaseChanged();
     } else {
