@@ -4,7 +4,6 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.TtlBounds;
 import io.leasehold.core.lessor.ExpiryMargins;
 import io.leasehold.raft.EngineSettings;
-import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.config.AddressReader.Addresses;
 import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Path;
@@ -45,6 +44,9 @@ final class ConfigurationReader {
    * between members.
    */
   private static final int REQUEST_BYTES_MAX = 16 * 1024 * 1024;
+
+  /** A member copies a request several times, and its limits on memory do not count the copies. */
+  private static final int HEAP_PER_REQUEST_MIN = 32;
 
   private static final int SNAPSHOT_ENTRIES_MIN = 10;
   private static final int COUNT_MAX = 1_000_000_000;
@@ -232,8 +234,8 @@ final class ConfigurationReader {
     Option option = Option.MAX_REQUEST_BYTES;
     long bytes = values.bytes(option, 0, Long.MAX_VALUE);
     long wanted = values.limited(option, bytes, REQUEST_BYTES_MIN, REQUEST_BYTES_MAX);
-    long fitting =
-        Math.max(MemoryPlan.CURRENT.requestBytes(), Long.parseLong(option.defaultValue()));
+    long share = Runtime.getRuntime().maxMemory() / HEAP_PER_REQUEST_MIN;
+    long fitting = Math.max(share, Long.parseLong(option.defaultValue()));
     if (wanted > fitting) {
       report.warn(
           settings
