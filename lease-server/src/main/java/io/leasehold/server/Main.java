@@ -2,6 +2,7 @@ package io.leasehold.server;
 
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.FatalError;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.config.SettingsReport;
 import io.leasehold.server.config.Usage;
@@ -66,7 +67,8 @@ public final class Main {
       StandardStreams.install();
     }
     SettingsReport report = new SettingsReport();
-    ServerConfig config = ServerConfig.read(settings, System.getenv(), report);
+    ServerConfig config =
+        ServerConfig.read(settings, System.getenv(), MemoryPlan.CURRENT.requestBytes(), report);
     // The checks load libraries, whose debug output would bury the findings.
     Logging.configure("error", config.log().format());
     List<String> errors = new ArrayList<>(report.errors());

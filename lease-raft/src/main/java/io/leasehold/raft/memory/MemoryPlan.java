@@ -189,6 +189,11 @@ public record MemoryPlan(long heapBytes) {
     return (int) Math.min(Integer.MAX_VALUE, heapBytes / 4 / CONNECTION_BYTES);
   }
 
+  /** Returns the largest request whose copies still fit beside the limits. */
+  public long requestBytes() {
+    return heapBytes / 32;
+  }
+
   /** Limits the requests that arrive in several frames. They are decoded onto the heap. */
   public long incomingBytes() {
     return workingBytes() / 8;

@@ -45,17 +45,16 @@ final class ConfigurationReader {
    */
   private static final int REQUEST_BYTES_MAX = 16 * 1024 * 1024;
 
-  /** A member copies a request several times, and its limits on memory do not count the copies. */
-  private static final int HEAP_PER_REQUEST_MIN = 32;
-
   private static final int SNAPSHOT_ENTRIES_MIN = 10;
   private static final int COUNT_MAX = 1_000_000_000;
 
   private final Settings settings;
   private final SettingsReport report;
   private final Values values;
+  private final long fittingRequestBytes;
 
-  ConfigurationReader(Settings settings, SettingsReport report) {
+  ConfigurationReader(Settings settings, SettingsReport report, long fittingRequestBytes) {
+    this.fittingRequestBytes = fittingRequestBytes;
     this.settings = settings;
     this.report = report;
     this.values = new Values(settings, report);
@@ -234,8 +233,7 @@ final class ConfigurationReader {
     Option option = Option.MAX_REQUEST_BYTES;
     long bytes = values.bytes(option, 0, Long.MAX_VALUE);
     long wanted = values.limited(option, bytes, REQUEST_BYTES_MIN, REQUEST_BYTES_MAX);
-    long share = Runtime.getRuntime().maxMemory() / HEAP_PER_REQUEST_MIN;
-    long fitting = Math.max(share, Long.parseLong(option.defaultValue()));
+    long fitting = Math.max(fittingRequestBytes, Long.parseLong(option.defaultValue()));
     if (wanted > fitting) {
       report.warn(
           settings

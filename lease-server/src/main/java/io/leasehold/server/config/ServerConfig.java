@@ -42,7 +42,7 @@ public record ServerConfig(
   public static ServerConfig of(List<String> arguments, Map<String, String> environment)
       throws ConfigurationException {
     SettingsReport report = new SettingsReport();
-    ServerConfig config = read(arguments, environment, report);
+    ServerConfig config = read(arguments, environment, Long.MAX_VALUE, report);
     if (!report.errors().isEmpty()) {
       throw new ConfigurationException(String.join("\n", report.errors()));
     }
@@ -52,11 +52,17 @@ public record ServerConfig(
   /**
    * Reads the settings as far as they are right. If the report has errors, the result contains
    * substitutes, and serves only to find further errors.
+   *
+   * @param fittingRequestBytes the largest request that the heap can take
    */
   public static ServerConfig read(
-      List<String> arguments, Map<String, String> environment, SettingsReport report) {
+      List<String> arguments,
+      Map<String, String> environment,
+      long fittingRequestBytes,
+      SettingsReport report) {
     Settings settings = Settings.of(arguments, environment, report);
-    ServerConfig config = new ConfigurationReader(settings, report).read(environment);
+    ServerConfig config =
+        new ConfigurationReader(settings, report, fittingRequestBytes).read(environment);
     settings.reportChanged(report);
     return config;
   }

@@ -43,7 +43,7 @@ final class EtcdSettingsTest {
       }
     }
     report = new SettingsReport();
-    return ServerConfig.read(arguments, environment, report);
+    return ServerConfig.read(arguments, environment, Long.MAX_VALUE, report);
   }
 
   private ServerConfig valid(String line) {
@@ -409,7 +409,7 @@ final class EtcdSettingsTest {
       }
       write("f.yaml", round == 0 ? "[".repeat(100_000) : yaml.toString());
       report = new SettingsReport();
-      var unused = ServerConfig.read(arguments, environment, report);
+      var unused = ServerConfig.read(arguments, environment, Long.MAX_VALUE, report);
       assertThat(report.errors()).noneMatch(line -> line.contains("\n"));
     }
   }
