@@ -121,6 +121,7 @@
           <parameter>
             <!-- The name has become a list, and japicmp mistakes an added attribute with a default for an abstract method. Delete these lines once the baseline has them. -->
             <excludes combine.children="append">
+              <exclude>io.leasehold.spring.boot.Locked#everyInstance()</exclude>
               <exclude>io.leasehold.spring.boot.Locked#guardsDatabase()</exclude>
               <exclude>io.leasehold.spring.boot.Locked#skipIfBusy()</exclude>
               <exclude>io.leasehold.spring.boot.Locked#value()</exclude>
