@@ -128,9 +128,9 @@ final class ProtectedWorkIT {
   }
 
   /** Would run on each instance, and does not say whether it should. */
-  public static class Undecided {
+  public static class PlainCron {
     @Scheduled(cron = "0 0 0 29 2 *")
-    @Locked("undecided")
+    @Locked("plain")
     public void run() {}
   }
 
@@ -224,7 +224,7 @@ final class ProtectedWorkIT {
   @Test
   void aCronJobSaysWhetherEachInstanceRunsIt() {
     application
-        .withBean(Undecided.class)
+        .withBean(PlainCron.class)
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining("once = true"));
     application.withBean(Repeated.class).run(context -> assertThat(context).hasNotFailed());
   }
