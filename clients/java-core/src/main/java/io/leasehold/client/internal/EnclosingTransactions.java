@@ -75,7 +75,8 @@ public final class EnclosingTransactions {
           "lock "
               + lock
               + " cannot be taken inside a transaction, which reads before the lock and commits"
-              + " after its release. Take the lock first, and begin the transaction under it. Name several locks in one call, since nested calls can deadlock. If"
+              + " after its release. Take the lock first, and begin the transaction under it."
+              + " Name several locks in one call, since nested calls can deadlock. If"
               + " the lock guards something other than the database, set guardsDatabase to false");
     }
   }

@@ -141,7 +141,7 @@ final class LockedMethod {
             + " If that is intended, set everyInstance = true");
     require(
         !locked.everyInstance() || (isScheduled && !isOnce()),
-        "a @Scheduled method without once for everyInstance");
+        "@Scheduled for everyInstance = true, which cannot be combined with once = true");
   }
 
   private void require(boolean isMet, String need) {
